@@ -47,6 +47,9 @@ final class Applier {
     private boolean failed;
     private boolean hidesCommands = true;
 
+    /** The index of a rise that follows commands, until a snapshot is due for it; else 0. */
+    private long pendingRise;
+
     /** The entry whose command or migration the state machine has begun, and has not completed. */
     private volatile @Nullable Entry running;
 
@@ -167,6 +170,13 @@ final class Applier {
         return database.isPresent() && database.get().needsSnapshot();
     }
 
+    /** Returns true once for a rise that needs a snapshot, when the observer has passed it. */
+    boolean takeRise() {
+        boolean isDue = pendingRise > 0 && observer.hasPassed(pendingRise);
+        pendingRise = isDue ? 0 : pendingRise;
+        return isDue;
+    }
+
     /** Records that the snapshot of an index is durable. */
     void saved(long index) {
         database.ifPresent(state -> state.saved(index));
@@ -227,6 +237,7 @@ final class Applier {
                 machine.migrate(new ApplyContext(entry.index(), entry.timeMillis(), to));
                 running = null;
                 version.rose(to);
+                pendingRise = version.hasCommands() ? entry.index() : 0;
                 observer.migrated(entry);
             }
         } catch (RuntimeException | Error cause) {

@@ -207,6 +207,7 @@ final class ApplyQueue {
             long nanos = isTimed ? clock.nanoTime() - startNanos : 0;
             Sessions.Usage remembered = applier.usage();
             boolean needsSnapshot = applier.needsSnapshot();
+            boolean hasRise = applier.takeRise();
             Optional<ScheduledCommand<ByteBuffer>> timer =
                     isOwnEntry ? applier.scheduledCommand(lastEntry.id()) : Optional.empty();
             workers.loop().execute(() -> {
@@ -216,6 +217,9 @@ final class ApplyQueue {
                 usage = remembered;
                 if (needsSnapshot) {
                     snapshots.makeDue();
+                }
+                if (hasRise) {
+                    snapshots.makeDueAfterRise();
                 }
                 applied(first + entries.size() - 1, open);
             });

@@ -339,7 +339,7 @@ public final class Replica {
 
     /** Changes {@link RaftConfig#logCacheBytes}, for replicas that share the memory of a process. */
     public void limitCache(long bytes) {
-        calls.run(() -> raft.limitCache(bytes));
+        calls.run(() -> snapshots.limitCache(bytes));
     }
 
     /** See {@link Raft#markWiped}. */

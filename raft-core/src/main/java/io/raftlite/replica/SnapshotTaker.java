@@ -47,6 +47,10 @@ final class SnapshotTaker {
     private @Nullable Snapshot content;
     private boolean isUrgent;
     private boolean isDeferred;
+    private boolean isDueAfterRise;
+    private boolean hasRise;
+    private boolean emptiesCache;
+    private long cacheBytes;
 
     /** Whether the storage's copy of the latest snapshot is damaged, so that even the same index is saved again. */
     private boolean isLatestDamaged;
@@ -73,6 +77,7 @@ final class SnapshotTaker {
         this.lines = lines;
         this.config = config;
         this.interval = new SnapshotInterval(config);
+        this.cacheBytes = config.logCacheBytes();
         this.raft = raft;
         this.clock = clock;
         this.storage = storage;
@@ -88,7 +93,19 @@ final class SnapshotTaker {
         isUrgent = true;
     }
 
-    /** Sets whether snapshots that are due only to the size of the log are deferred. */
+    /** Makes a snapshot due, so that neither a restart nor a new member needs the rules from before a rise. */
+    void makeDueAfterRise() {
+        isDueAfterRise = true;
+        hasRise = true;
+    }
+
+    /** See {@link Replica#limitCache}. */
+    void limitCache(long bytes) {
+        raft.limitCache(emptiesCache ? 0 : bytes);
+        cacheBytes = bytes;
+    }
+
+    /** Sets whether snapshots that are due only to a rise or to the size of the log are deferred. */
     void defer(boolean isDeferred) {
         this.isDeferred = isDeferred;
     }
@@ -123,7 +140,7 @@ final class SnapshotTaker {
     }
 
     boolean isDue() {
-        return !taking && (isUrgent || !queued.isEmpty() || (!isDeferred && interval.isOver()));
+        return !taking && (isUrgent || !queued.isEmpty() || (!isDeferred && (isDueAfterRise || interval.isOver())));
     }
 
     /** Returns whether the snapshot of a jump may begin. No command is applied until it succeeds, so a failed one is repeated. */
@@ -137,8 +154,12 @@ final class SnapshotTaker {
             jumpRetryNanos = clock.nanoTime() + JUMP_RETRY_NANOS;
             keepLatest();
         }
+        // The core keeps cached entries despite a snapshot, and would send a new member the whole log.
+        emptiesCache = hasRise && raft.status().firstIndex() == 1;
+        limitCache(cacheBytes);
         taking = true;
         isUrgent = false;
+        isDueAfterRise = false;
         interval.restart();
         inFlight.addAll(queued);
         queued.clear();
@@ -214,6 +235,8 @@ final class SnapshotTaker {
 
     private void end(Consumer<CompletableFuture<Applied>> outcome) {
         taking = false;
+        emptiesCache = false;
+        limitCache(cacheBytes);
         if (content != null) {
             // The application's code does not run on the loop.
             applierThread.execute(content::release);

@@ -12,6 +12,11 @@ public interface ApplyObserver {
         return 0;
     }
 
+    /** Returns whether an applied entry is beyond suspicion, so that a snapshot should replace it. */
+    default boolean hasPassed(long index) {
+        return true;
+    }
+
     /** Takes the result of a command, and leaves the positions of both. */
     default void applied(Entry entry, ByteBuffer command, ByteBuffer result) {}
 

@@ -201,6 +201,12 @@ public final class ProgramGuard implements ApplyObserver {
         return heldUntil;
     }
 
+    /** After a warning, the previous release must still be able to replay the entries that were compared. */
+    @Override
+    public boolean hasPassed(long index) {
+        return phase == Phase.RECORDING && (difference.isEmpty() || index > endIndex);
+    }
+
     @Override
     public void applied(Entry entry, ByteBuffer command, ByteBuffer result) {
         if (sumsResults && !isIgnored.test(command)) {

@@ -123,9 +123,24 @@ class ProgramGuardTest {
         first.digestFinalState();
         first.close();
 
-        assertThatThrownBy(() -> replayed(2, "ba", Schema.Kind.SET, Schema.Kind.MAP)).hasMessageContaining("another state");
-        assertThat(replayed(2, "ab", Schema.Kind.SET, Schema.Kind.MAP).difference()).isEmpty();
+        assertThatThrownBy(() -> replayed(2, "ba", Schema.Kind.SET, Schema.Kind.MAP))
+                .hasMessageContaining("another state");
+        assertThat(replayed(2, "ab", Schema.Kind.SET, Schema.Kind.MAP).difference())
+                .isEmpty();
         assertThat(replayed(2, "ba", Schema.Kind.LIST).difference()).isEmpty();
+    }
+
+    @Test
+    void entry_has_not_passed_during_the_replay_or_after_its_warning() throws IOException {
+        ProgramGuard first = replayed(1, "80");
+        first.digestFinalState();
+        first.close();
+
+        assertThat(replayed(1, "80").hasPassed(1)).isTrue();
+        assertThat(replayed(1, "95").hasPassed(1)).isFalse();
+        assertThat(replayed(1, "95").hasPassed(2)).isTrue();
+        run(FRESH);
+        assertThat(start("c", log(1), 1).hasPassed(1)).isFalse();
     }
 
     @Test
@@ -147,9 +162,11 @@ class ProgramGuardTest {
         }
         Schema.Part type = new Schema.Part("the state", new Schema(Schema.Kind.RECORD, "State", parts));
         Schema schema = new Schema(Schema.Kind.CHOICE, "", List.of(type));
-        Program program = new Program(schema, 1, latest, false, Optional.of(out -> out.write(state.getBytes(StandardCharsets.UTF_8))));
+        Program program = new Program(
+                schema, 1, latest, false, Optional.of(out -> out.write(state.getBytes(StandardCharsets.UTF_8))));
         ProgramGuard.Start start = ProgramGuard.Start.read(program, Optional.of(records), 1);
-        ProgramGuard guard = new ProgramGuard(start, RaftConfig.builder(SELF, "c").build(), log(1), false);
+        ProgramGuard guard =
+                new ProgramGuard(start, RaftConfig.builder(SELF, "c").build(), log(1), false);
         guard.applied(log(1).tail().get(0), EMPTY, EMPTY);
         guard.reached(1, false);
         return guard;
@@ -167,8 +184,8 @@ class ProgramGuardTest {
     }
 
     private ProgramGuard start(String cluster, RecoveredState log, long firstIndex, int latest) throws IOException {
-        ProgramGuard.Start start =
-                ProgramGuard.Start.read(new Program(Schema.NONE, 1, latest, false, Optional.empty()), Optional.of(records), firstIndex);
+        ProgramGuard.Start start = ProgramGuard.Start.read(
+                new Program(Schema.NONE, 1, latest, false, Optional.empty()), Optional.of(records), firstIndex);
         return new ProgramGuard(
                 start, RaftConfig.builder(SELF, cluster).incarnation(7).build(), log, false);
     }

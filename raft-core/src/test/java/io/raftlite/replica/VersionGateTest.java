@@ -331,6 +331,7 @@ class VersionGateTest {
     @ValueSource(booleans = {false, true})
     void an_older_program_halts_after_a_rise_and_continues_once_it_is_upgraded(boolean hasSnapshot) {
         TestReplica member = upgraded(false);
+        member.replica.deferSnapshots(true);
         assertThat(raise(member, 3)).isCompleted();
         if (hasSnapshot) {
             assertThat(member.takeSnapshot()).isCompleted();
@@ -354,9 +355,31 @@ class VersionGateTest {
 
     @Test
     void a_program_that_declares_another_existing_version_halts_at_the_first_rise() {
-        assertThat(raise(upgraded(false), 2)).isCompleted();
+        TestReplica member = upgraded(false);
+        member.replica.deferSnapshots(true);
+        assertThat(raise(member, 2)).isCompleted();
 
         assertThat(start(new Versioned(2, 3), false).replica.halted().orElseThrow())
                 .hasMessageContaining("correct its declaredVersions");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commands_before_a_rise_leave_the_log_for_restarts_and_for_new_members(boolean isOfEarlierRun) {
+        TestReplica first = upgraded(false);
+        first.replica.deferSnapshots(isOfEarlierRun);
+        long rise = raise(first, 2).join().index();
+
+        TestReplica member = isOfEarlierRun ? start(new Versioned(1, 3), false) : first;
+
+        assertThat(storage.recover(MEMBERS).base().index()).isGreaterThanOrEqualTo(rise);
+        assertThat(member.replica.status().firstIndex()).isGreaterThanOrEqualTo(rise);
+    }
+
+    @Test
+    void the_rise_of_a_new_group_needs_no_snapshot() {
+        submit(start(new Versioned(1, 3), false), "new");
+
+        assertThat(storage.recover(MEMBERS).base().index()).isZero();
     }
 }

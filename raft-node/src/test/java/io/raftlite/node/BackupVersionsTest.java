@@ -95,16 +95,14 @@ class BackupVersionsTest {
         assertThatThrownBy(() -> RaftNode.start(fresh, kind.knowing(1))).hasMessageContaining("has version 2");
         try (RaftNode node = RaftNode.start(fresh, kind.knowing(3))) {
             assertThat(add(node, 0)).isEqualTo(72);
+        }
+        assertThatThrownBy(() -> RaftNode.check(fresh, kind.knowing(1))).hasMessageContaining("has version 2");
+        assertThatThrownBy(() -> RaftNode.check(fresh)).hasMessageContaining("risen to version 2");
+        try (RaftNode node = RaftNode.start(fresh, kind.knowing(3))) {
             node.raiseVersion(3).get(1, MINUTES);
             assertThat(add(node, 0)).isEqualTo(723);
         }
-        assertThatThrownBy(() -> RaftNode.check(fresh, kind.knowing(1)))
-                .as("the snapshot")
-                .hasMessageContaining("has version 2");
-        assertThatThrownBy(() -> RaftNode.check(fresh, kind.knowing(2)))
-                .as("the log")
-                .hasMessageContaining("has version 3");
-        assertThatThrownBy(() -> RaftNode.check(fresh)).hasMessageContaining("risen to version 2");
+        assertThatThrownBy(() -> RaftNode.check(fresh, kind.knowing(2))).hasMessageContaining("has version 3");
         if (kind != Kind.MEMORY) {
             assertThatThrownBy(() -> RaftNode.start(fresh, kind.knowing(2)))
                     .hasMessageContaining("has version 3")

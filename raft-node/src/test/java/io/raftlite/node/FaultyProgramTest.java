@@ -73,12 +73,14 @@ class FaultyProgramTest {
 
     @ParameterizedTest
     @CsvSource({"2, order, gives another state", "1, bill, gives other results and another state"})
-    void changed_price_halts_with_a_higher_version_or_other_results(int latest, String label, String reason) throws Exception {
+    void changed_price_halts_with_a_higher_version_or_other_results(int latest, String label, String reason)
+            throws Exception {
         order(new Shop(1, pieces -> 80));
 
         assertThatThrownBy(() -> RaftNode.check(config().build(), new Shop(latest, pieces -> 95, label)))
                 .hasMessageContaining(reason);
-        assertThatThrownBy(() -> statusOf(new Shop(latest, pieces -> 95, label))).hasMessageContaining(reason);
+        assertThatThrownBy(() -> statusOf(new Shop(latest, pieces -> 95, label)))
+                .hasMessageContaining(reason);
         assertThat(statusOf(new Shop(1, pieces -> 80))).doesNotContain("replay-differs");
     }
 
@@ -140,10 +142,21 @@ class FaultyProgramTest {
         RaftNode.check(config().build(), new Shop(2, pieces -> 95, "bill"));
     }
 
+    @Test
+    void check_finds_a_rise_that_only_the_log_has() throws Exception {
+        try (RaftNode node = RaftNode.start(config().build(), new Shop(2, pieces -> 80))) {
+            node.raiseVersion(2).get(1, MINUTES);
+        }
+
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Shop(1, pieces -> 80)))
+                .hasMessageContaining("has version 2");
+    }
+
     private String statusOf(Shop shop) throws Exception {
         try (RaftNode node = RaftNode.start(config().build(), shop)) {
             node.ready().get(1, MINUTES);
-            try (InputStream status = address.resolve(StatusResponse.PATH).toURL().openStream()) {
+            try (InputStream status =
+                    address.resolve(StatusResponse.PATH).toURL().openStream()) {
                 return new String(status.readAllBytes(), StandardCharsets.UTF_8);
             }
         }
