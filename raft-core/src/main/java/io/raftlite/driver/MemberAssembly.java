@@ -94,7 +94,7 @@ public final class MemberAssembly {
                 parts.options,
                 guard);
         replica.markNewGroup(guard.isNewGroup());
-        replica.useSchema(program.program().schema());
+        replica.useSchema(program.program().schema(), guard.addedCommands());
         storage.skipLostEntries(replica);
         this.outdated = new OutdatedMark(config.name(), storage, threads.clock);
         outdated.current().ifPresent(replica::markOutdated);

@@ -18,6 +18,7 @@ import io.raftlite.SnapshotMeta;
 import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.version.AddedCommands;
 import io.raftlite.version.ApplyObserver;
 import io.raftlite.version.RunningEntry;
 import io.raftlite.version.Schema;
@@ -649,8 +650,11 @@ public final class Replica {
     }
 
     /** For this library only: a schema has no version above the latest one, so from then on, no command is decoded for its version. */
-    public void useSchema(Schema ofMachine) {
-        calls.run(() -> versions.markTyped(!ofMachine.equals(Schema.NONE)));
+    public void useSchema(Schema ofMachine, AddedCommands added) {
+        calls.run(() -> {
+            versions.markTyped(!ofMachine.equals(Schema.NONE));
+            submissions.use(added);
+        });
     }
 
     /** For this library only: lets this server ask the members before a rise, so that a command can cause one. */

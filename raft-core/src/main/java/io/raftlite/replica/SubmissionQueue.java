@@ -6,6 +6,7 @@ import io.raftlite.Proposal;
 import io.raftlite.Raft;
 import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
+import io.raftlite.version.AddedCommands;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -40,8 +41,13 @@ final class SubmissionQueue {
             Supplier<Optional<RaftException>> precondition,
             CompletableFuture<Applied> result) {}
 
+    /** What a command may wait for: a version in force, and that the members know its record. */
+    private record Needs(int version, Optional<AddedCommands.Command> added) {
+        static final Needs NOTHING = new Needs(0, Optional.empty());
+    }
+
     private record Waiting(
-            Runnable decide, CompletableFuture<Applied> result, int bytes, int version, long deadlineNanos) {}
+            Runnable decide, CompletableFuture<Applied> result, int bytes, Needs needs, long deadlineNanos) {}
 
     private final RaftConfig config;
     private final Raft raft;
@@ -49,6 +55,7 @@ final class SubmissionQueue {
     private final StateMachine machine;
     private final IdempotencyKeyFilter keys;
     private final VersionGate versions;
+    private final AddedCommandGate addedCommands;
     private final SessionMemory memory;
     private final ProposalBatcher proposals;
     private final Requests requests;
@@ -74,10 +81,15 @@ final class SubmissionQueue {
         this.machine = machine;
         this.keys = keys;
         this.versions = versions;
+        this.addedCommands = new AddedCommandGate(raft, clock, versions);
         this.memory = memory;
         this.proposals = proposals;
         this.requests = requests;
         this.completions = completions;
+    }
+
+    void use(AddedCommands ofProgram) {
+        addedCommands.use(ofProgram);
     }
 
     int size() {
@@ -96,15 +108,21 @@ final class SubmissionQueue {
                     submission.result, invalid instanceof RaftException refusal ? refusal : Applier.rejected(invalid));
             return;
         }
-        if (canDecide && isOpen() && !versions.holds(version)) {
-            decide(submission, sender, version, objection);
+        Needs needs =
+                version == 0 ? Needs.NOTHING : new Needs(version, addedCommands.find(submission.command, version));
+        if (canDecide && isOpen() && tryDecide(needs)) {
+            decide(submission, sender, needs, objection);
         } else {
             hold(
-                    () -> decide(submission, submission.sender.get(), version, objection),
+                    () -> decide(submission, submission.sender.get(), needs, objection),
                     submission.result,
                     submission.command.remaining(),
-                    version);
+                    needs);
         }
+    }
+
+    private boolean tryDecide(Needs needs) {
+        return !versions.holds(needs.version) && (needs.added.isEmpty() || addedCommands.tryDecide(needs.added.get()));
     }
 
     /** The check runs once, because its result may change: a command that it refuses has skipped the {@link VersionGate}. */
@@ -158,14 +176,14 @@ final class SubmissionQueue {
         if (isOpen()) {
             append.run();
         } else {
-            hold(append, result, payloadBytes, 0);
+            hold(append, result, payloadBytes, Needs.NOTHING);
         }
     }
 
     /** Runs a change of members once a new group has its first version. A member that joins does not know that the group is new. */
     void submitChange(Runnable change, CompletableFuture<Applied> result) {
         if (versions.holds(0)) {
-            hold(change, result, 0, 0);
+            hold(change, result, 0, Needs.NOTHING);
         } else {
             change.run();
         }
@@ -175,7 +193,7 @@ final class SubmissionQueue {
         return waiting.isEmpty() && !raft.defersProposals();
     }
 
-    private void hold(Runnable decide, CompletableFuture<Applied> result, int payloadBytes, int version) {
+    private void hold(Runnable decide, CompletableFuture<Applied> result, int payloadBytes, Needs needs) {
         int bytes = payloadBytes + Entry.OVERHEAD_BYTES;
         if (!waiting.isEmpty() && waitingBytes + bytes > config.maxPendingBytes()) {
             completions.fail(
@@ -184,7 +202,7 @@ final class SubmissionQueue {
                             + " bytes of commands wait for the new leader, the limit is " + config.maxPendingBytes()));
             return;
         }
-        waiting.add(new Waiting(decide, result, bytes, version, newDeadlineNanos()));
+        waiting.add(new Waiting(decide, result, bytes, needs, newDeadlineNanos()));
         waitingBytes += bytes;
     }
 
@@ -194,14 +212,14 @@ final class SubmissionQueue {
         while (!waiting.isEmpty()
                 && keys.knowsAllKeys()
                 && !raft.defersProposals()
-                && !versions.holds(firstVersion())) {
+                && tryDecide(waiting.element().needs)) {
             removeFirst().decide.run();
             versions.proceed(firstVersion());
         }
     }
 
     private int firstVersion() {
-        return waiting.isEmpty() ? 0 : waiting.element().version;
+        return waiting.isEmpty() ? 0 : waiting.element().needs.version;
     }
 
     /** Refuses the commands that have waited for the request timeout. */
@@ -211,7 +229,9 @@ final class SubmissionQueue {
             // it.
             String cause = versions.holds(firstVersion())
                     ? "the version of the group has not risen"
-                    : "the new leader has not applied the entries of earlier leaders";
+                    : waiting.element().needs.added.isPresent()
+                            ? "the members have not reported their versions"
+                            : "the new leader has not applied the entries of earlier leaders";
             completions.fail(
                     removeFirst().result,
                     new RaftException.Overloaded(
@@ -239,11 +259,15 @@ final class SubmissionQueue {
         return first;
     }
 
-    private void decide(Submission submission, Sender sender, int version, Optional<RaftException> objection) {
-        Optional<RaftException> refusal = versions.refusal(version).or(submission.precondition);
+    private void decide(Submission submission, Sender sender, Needs needs, Optional<RaftException> ofMachine) {
+        Optional<RaftException> refusal = versions.refusal(needs.version).or(submission.precondition);
         if (refusal.isPresent()) {
             completions.fail(submission.result, refusal.get());
-        } else if (objection.isPresent()) {
+            return;
+        }
+        Optional<RaftException> objection =
+                needs.added.isEmpty() ? ofMachine : addedCommands.refusal(needs.added.get());
+        if (objection.isPresent()) {
             Origin origin = keys.resolveOrigin(sender);
             refuse(submission, origin, keys.reason(origin, objection.get()));
         } else {

@@ -13,9 +13,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,7 +187,7 @@ final class VersionGate {
         return conflict("the group cannot rise to version " + version + ": " + config.self() + " " + known);
     }
 
-    private static RaftException conflict(String reason) {
+    static RaftException conflict(String reason) {
         return new RaftException.Rejected(RaftException.Rejected.Reason.CONFLICT, reason + "; nothing was done");
     }
 
@@ -279,12 +281,33 @@ final class VersionGate {
         }
         poll = new Poll(number, others(), clock.nanoTime());
         responses = null;
-        var unused = members.ask(poll.others)
-                .whenComplete((known, failure) -> loop.execute(() -> {
-                    if (number == polls) {
-                        responses = known == null ? Map.of() : known;
-                    }
-                }));
+        ask(responded -> {
+            if (number == polls) {
+                responses = responded.known();
+            }
+        });
+    }
+
+    boolean canAsk() {
+        return members != null;
+    }
+
+    /** Asks the other members, and passes their responses on in a later loop iteration. */
+    void ask(Consumer<MemberVersions> then) {
+        List<Member> asked = others();
+        var unused = Objects.requireNonNull(members)
+                .ask(asked)
+                .whenComplete((known, failure) -> loop.execute(
+                        () -> then.accept(new MemberVersions(declared, asked, known == null ? Map.of() : known))));
+    }
+
+    String name(NodeId member) {
+        return members == null ? member.value() : members.name(member);
+    }
+
+    /** Returns for how long a refusal is repeated after a poll of this duration. */
+    long refusalNanos(long tookNanos) {
+        return Math.min(MAX_REFUSAL_NANOS, config.heartbeat().toNanos() + REFUSAL_FACTOR * tookNanos);
     }
 
     private List<Member> others() {
@@ -309,8 +332,7 @@ final class VersionGate {
             return;
         }
         Optional<RaftException> ofWaiting = objection(known, ofCommand);
-        long pauseNanos =
-                Math.min(MAX_REFUSAL_NANOS, config.heartbeat().toNanos() + REFUSAL_FACTOR * (now - ended.sinceNanos));
+        long pauseNanos = refusalNanos(now - ended.sinceNanos);
         refusal = ofWaiting
                 .map(cause -> new Refusal(ofCommand, cause, now + pauseNanos))
                 .orElse(refusal);
@@ -330,7 +352,7 @@ final class VersionGate {
         var unused = append(wanted);
     }
 
-    private boolean hasMajority(MemberVersions responded) {
+    boolean hasMajority(MemberVersions responded) {
         List<NodeId> voters = raft.status().configuration().voters();
         long count = voters.stream()
                 .filter(voter ->
@@ -343,8 +365,7 @@ final class VersionGate {
         if (version > declared.latest()) {
             return Optional.of(unknown(version));
         }
-        List<String> objections = known.objections(
-                version, applied.risenTo() != VersionEntry.NONE, members == null ? NodeId::value : members::name);
+        List<String> objections = known.objections(version, applied.risenTo() != VersionEntry.NONE, this::name);
         return isInForce(version) || objections.isEmpty()
                 ? Optional.empty()
                 : Optional.of(conflict("the group cannot rise from version " + applied.inForce() + " to " + version

@@ -121,8 +121,15 @@ public final class ProgramGuard implements ApplyObserver {
         this.sumsResults = store.isPresent() && !hasDatabase;
         this.baseIndex = log.base().index();
         boolean founds = !config.joined() && isUnused(log, start.firstIndex);
+        int latestBefore = start.before.latest() > 0
+                ? start.before.latest()
+                : start.lastRun.map(RunRecord::latest).orElse(0);
         this.record = new ProgramRecord(
-                program.schema(), program.existing(), founds ? program.latest() : start.before.foundedWith());
+                program.schema(),
+                program.existing(),
+                founds ? program.latest() : start.before.foundedWith(),
+                program.latest(),
+                AddedCommands.of(program, start.before, latestBefore));
         this.isRecordStored = record.equals(start.before);
 
         Optional<RunRecord> last = start.lastRun
@@ -189,6 +196,10 @@ public final class ProgramGuard implements ApplyObserver {
     /** Returns whether this release has founded the log, with the empty state. */
     public boolean isNewGroup() {
         return program.latest() > 0 && record.foundedWith() == program.latest();
+    }
+
+    public AddedCommands addedCommands() {
+        return record.added();
     }
 
     /** Returns how the replay has differed from the last run, if the member runs all the same. Thread-safe. */
@@ -263,7 +274,8 @@ public final class ProgramGuard implements ApplyObserver {
             return Optional.empty();
         }
         try {
-            return Optional.of(StateDigest.of(lastChange, stateType(), program.state().get()));
+            return Optional.of(
+                    StateDigest.of(lastChange, stateType(), program.state().get()));
         } catch (IOException | RuntimeException | Error failure) {
             logger.warn("{} [STATE] cannot write its state, so a replay is judged only by its results", name, failure);
             return Optional.empty();
@@ -271,7 +283,8 @@ public final class ProgramGuard implements ApplyObserver {
     }
 
     private void differs(String what, boolean isSevere) {
-        String fact = "the replay of the entries " + (baseIndex + 1) + " to " + endIndex + " gives " + what + " than the last run";
+        String fact = "the replay of the entries " + (baseIndex + 1) + " to " + endIndex + " gives " + what
+                + " than the last run";
         if (isSevere && heldUntil > 0) {
             throw new IllegalStateException(
                     fact + ": a rule has changed without a test of entry.version(), or apply is not deterministic."
@@ -301,7 +314,9 @@ public final class ProgramGuard implements ApplyObserver {
     }
 
     private RunRecord current() {
-        return phase == Phase.KEEPING_LAST_RUN ? storedRun() : new RunRecord(owner, program.latest(), isRisen, checksum.results(), digest);
+        return phase == Phase.KEEPING_LAST_RUN
+                ? storedRun()
+                : new RunRecord(owner, program.latest(), isRisen, checksum.results(), digest);
     }
 
     private synchronized RunRecord storedRun() {

@@ -10,6 +10,8 @@ import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.version.AddedCommands;
+import io.raftlite.version.Schema;
 import io.raftlite.version.VersionPoll.Known;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,10 +34,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VersionGateTest {
     private static final Configuration MEMBERS = Configuration.ofMembers(
             List.of(Member.of(TestReplica.A, "A", Member.Kind.VOTER), Member.of(B, "B", Member.Kind.LEARNER)));
+    private static final String ADDED = "\1\0\0\0\6Cancel";
     private static final List<NodeId> LEARNERS = List.of(B, NodeId.of("C"), NodeId.of("D"));
     private static final Map<NodeId, Known> UPGRADED = Map.of(B, new Known(1, 3));
 
-    /** Records the version of each command. Only "old" and "arm" are of version 1, and "arm" sets a timer. */
+    /** Records the version of each command. Only "old", "arm" and {@link #ADDED} are of version 1, and "arm" sets a timer. */
     private static final class Versioned extends Journal {
         private final Versions versions;
 
@@ -50,7 +53,10 @@ class VersionGateTest {
 
         @Override
         public int versionNeededBy(ByteBuffer command) {
-            return List.of("old", "arm").contains(text(command)) ? 1 : 2;
+            return List.of("old", "arm").contains(text(command))
+                            || text(command).equals(ADDED)
+                    ? 1
+                    : 2;
         }
 
         @Override
@@ -381,5 +387,24 @@ class VersionGateTest {
         submit(start(new Versioned(1, 3), false), "new");
 
         assertThat(storage.recover(MEMBERS).base().index()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_command_without_since_passes_without_a_rise_once_the_older_member_is_upgraded_or_down(boolean isDown) {
+        TestReplica member = upgraded(true);
+        member.replica.useSchema(Schema.NONE, new AddedCommands(List.of(new AddedCommands.Command("Cancel", 2))));
+        CompletableFuture<Applied> refused = member.submit(ADDED);
+        respond(member, Map.of(B, new Known(1, 1)));
+        member.advance(Duration.ofSeconds(1));
+
+        submit(member, ADDED);
+        submit(member, "old");
+        respond(member, isDown ? Map.of() : UPGRADED);
+        member.advance(Duration.ofSeconds(1));
+        submit(member, ADDED);
+
+        assertThat(refused).isCompletedExceptionally();
+        assertThat(member.commands()).containsExactly("old@1", ADDED + "@1", "old@1", ADDED + "@1");
     }
 }
