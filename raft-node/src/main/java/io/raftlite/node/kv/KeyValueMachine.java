@@ -34,6 +34,7 @@ public final class KeyValueMachine implements StateMachine {
     static final int MAX_LISTING_BYTES = 1 << 20;
 
     private static final int MAX_MATCHING_WAITERS = 100;
+    private static final int MAX_DESCRIPTION_CHARS = 200;
 
     /** Leases that expire within one step share an entry of the log. */
     private static final long EXPIRY_STEP_MILLIS = 25;
@@ -69,6 +70,12 @@ public final class KeyValueMachine implements StateMachine {
         } else if (CommandKind.of(command) != CommandKind.REPLACEMENT) {
             LeaseCommand.validate(command);
         }
+    }
+
+    /** Describes a binary command, such as a transaction. A text command is logged as it is. */
+    @Override
+    public Optional<String> describeForLog(ByteBuffer command) {
+        return CommandFormatter.format(command, MAX_DESCRIPTION_CHARS);
     }
 
     /** Applies a command without a log time, so that no lease expires. */

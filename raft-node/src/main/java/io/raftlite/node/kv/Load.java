@@ -208,6 +208,31 @@ public final class Load {
         }
     }
 
+    /** Returns the text for a {@link CommandFormatter}; throws if the command is cut short, or of an unknown kind. */
+    static String describe(ByteBuffer command) {
+        ByteBuffer in = command.duplicate();
+        in.getInt();
+        byte kind = in.get();
+        if (kind == BEGIN) {
+            return "LOAD begin";
+        }
+        long id = in.getLong();
+        if (kind == BATCH) {
+            return "LOAD batch id=" + id + " (" + in.remaining() + " bytes)";
+        }
+        if (!isEnd(kind)) {
+            throw unknown(kind);
+        }
+        long keys = in.getLong();
+        String end =
+                switch (kind) {
+                    case END -> "end";
+                    case END_IF_EMPTY -> "end if empty";
+                    default -> "end beside leases";
+                };
+        return keys < 0 ? "LOAD abandon id=" + id : "LOAD " + end + " id=" + id + " keys=" + keys;
+    }
+
     private static boolean isEnd(byte kind) {
         return kind == END || kind == END_IF_EMPTY || kind == CommandKind.END_LOAD.code();
     }

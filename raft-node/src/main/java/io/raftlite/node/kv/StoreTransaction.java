@@ -307,7 +307,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
 
     private static Condition readCondition(ByteBuffer in) {
         String key = BinaryFields.readText(in);
-        Test test = of(in.get(), TESTS, known -> known.code);
+        Test test = readTest(in);
         if (test.hasValue()) {
             return new Condition(key, test, BinaryFields.readContent(in), List.of());
         }
@@ -319,11 +319,19 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     }
 
     private static Step readStep(ByteBuffer in) {
-        Action action = of(in.get(), ACTIONS, known -> known.code);
+        Action action = readAction(in);
         String key = BinaryFields.readText(in);
         return action == Action.SET || action == Action.APPEND
                 ? new Step(action, key, BinaryFields.readContent(in), in.getLong(), in.getLong())
                 : Step.of(action, key);
+    }
+
+    static Test readTest(ByteBuffer in) {
+        return of(in.get(), TESTS, known -> known.code);
+    }
+
+    static Action readAction(ByteBuffer in) {
+        return of(in.get(), ACTIONS, known -> known.code);
     }
 
     /** Returns the constant with this code. */

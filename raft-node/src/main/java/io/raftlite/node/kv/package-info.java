@@ -5,7 +5,7 @@
  *   {@link KeyValueMachine}  applies commands, serves queries, takes snapshots
  *   {@link Keyspace}         the keys in an {@link ItemTree}, and their {@link Leases}
  *   {@link Command}          text commands such as SET; {@link Reply} is their result
- *   {@link CommandKind}      binary commands: {@link StoreTransaction}, {@link LeaseCommand}
+ *   {@link CommandKind}      binary commands: {@link StoreTransaction}, {@link LeaseCommand}; {@link CommandFormatter} describes them
  *   {@link Query}            reads; a {@link Scan} lists keys, and a {@link StoreView} has all of them at one moment
  *   {@link Load}             restores a backup through memory; {@link StoreReplacement} through a file
  *   {@link StoreFormat}      snapshots and backups, with {@link LeaseFormat}
