@@ -3,8 +3,6 @@ package io.raftlite.node.cli;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
-import io.raftlite.Configuration;
-import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.RecoveredState;
@@ -13,12 +11,8 @@ import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.OfflineGroups;
-import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,9 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
-import okio.ByteString;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -77,9 +69,12 @@ final class DataCommand {
             return reportGroups(directory, new Report(name.equals("verify"), json, out));
         }
         try (OfflineData data = OfflineData.open(directory)) {
-            return name.equals("dump")
-                    ? dump(data, json, out)
-                    : exitCode(new Report(name.equals("verify"), json, out).print("", directory, data));
+            if (name.equals("dump")) {
+                LogDump dump = new LogDump(directory, json);
+                data.forEachEntry(entry -> out.println(dump.line(entry)));
+                return CommandLine.ExitCode.OK;
+            }
+            return exitCode(new Report(name.equals("verify"), json, out).print("", directory, data));
         }
     }
 
@@ -232,65 +227,6 @@ final class DataCommand {
             out.println("OK: " + data.segments().size() + " segments and "
                     + data.snapshots().size() + " snapshots are sound"
                     + (data.torn().isEmpty() ? "" : "; an incomplete last write is normal after a crash"));
-        }
-    }
-
-    private static int dump(OfflineData data, boolean json, PrintWriter out) throws IOException {
-        data.forEachEntry(entry -> {
-            ByteBuffer command = entry.payload().duplicate();
-            int rise = VersionEntry.versionOf(entry);
-            boolean isRise = rise != VersionEntry.NONE;
-            Map<String, String> origin = isRise ? Map.of() : readOrigin(entry.type(), command);
-            Optional<String> text = isRise ? Optional.of(String.valueOf(rise)) : text(entry.type(), command.slice());
-            String content = text.orElseGet(() -> ByteString.of(command).base64());
-            String type = isRise
-                    ? "version"
-                    : entry.type().name().toLowerCase(Locale.ROOT).replace('_', '-');
-            if (json) {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("index", entry.index());
-                fields.put("term", entry.term());
-                fields.put("timeMillis", entry.timeMillis());
-                fields.put("type", type);
-                fields.putAll(origin);
-                fields.put(text.isPresent() ? "text" : "base64", content);
-                out.println(JSON.toJson(fields));
-            } else {
-                StringBuilder payload = new StringBuilder();
-                origin.forEach((name, value) ->
-                        payload.append(name).append('=').append(value).append(' '));
-                payload.append(text.isPresent() ? "" : "base64:").append(content);
-                out.println((entry.index() + "\t" + entry.term() + "\t" + type + "\t" + payload).stripTrailing());
-            }
-        });
-        return CommandLine.ExitCode.OK;
-    }
-
-    /** Reads what precedes the command in a payload: its session and number, or its key. */
-    private static Map<String, String> readOrigin(Entry.Type type, ByteBuffer payload) {
-        Map<String, String> origin = new TreeMap<>();
-        if (type == Entry.Type.SESSION_COMMAND) {
-            origin.put("session", String.valueOf(payload.getLong()));
-            origin.put("sequence", String.valueOf(payload.getLong()));
-            long unusedSeen = payload.getLong();
-        } else if (type == Entry.Type.KEYED_COMMAND) {
-            byte[] key = new byte[Short.toUnsignedInt(payload.getShort())];
-            payload.get(key);
-            origin.put("key", new String(key, StandardCharsets.UTF_8));
-        }
-        return origin;
-    }
-
-    /** Returns the readable text of an entry: its command, if that is one line of text. */
-    private static Optional<String> text(Entry.Type type, ByteBuffer command) {
-        if (type == Entry.Type.CONFIGURATION) {
-            return Optional.of(Configuration.decode(command).toString());
-        }
-        try {
-            String text = StandardCharsets.UTF_8.newDecoder().decode(command).toString();
-            return text.codePoints().anyMatch(Character::isISOControl) ? Optional.empty() : Optional.of(text);
-        } catch (CharacterCodingException bytes) {
-            return Optional.empty();
         }
     }
 

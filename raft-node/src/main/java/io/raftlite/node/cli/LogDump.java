@@ -1,0 +1,135 @@
+package io.raftlite.node.cli;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import io.raftlite.Configuration;
+import io.raftlite.Entry;
+import io.raftlite.node.kv.CommandFormatter;
+import io.raftlite.node.storage.ProgramFiles;
+import io.raftlite.version.ProgramStore;
+import io.raftlite.version.Schema;
+import io.raftlite.version.ValueFormatter;
+import io.raftlite.version.VersionEntry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import okio.ByteString;
+
+/** The lines of {@code raft-node data dump}, one for each entry of a log. */
+final class LogDump {
+    private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
+    private static final int MAX_DESCRIPTION_CHARS = 10_000;
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+    /** The stored name of the commands in the schema of a typed machine. */
+    private static final String COMMAND_PART = "the command";
+
+    private final Optional<Schema> commandSchema;
+    private final boolean json;
+
+    LogDump(Path directory, boolean json) {
+        this.commandSchema = readCommandSchema(directory);
+        this.json = json;
+    }
+
+    private static Optional<Schema> readCommandSchema(Path directory) {
+        Optional<ProgramStore> store = ProgramFiles.in(directory);
+        if (store.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return store.get().program().stream()
+                    .flatMap(program -> program.schema().parts().stream())
+                    .filter(part -> part.name().equals(COMMAND_PART))
+                    .map(Schema.Part::type)
+                    .findFirst();
+        } catch (IOException | IllegalArgumentException unreadable) {
+            // The entries matter most when a directory is damaged, and their bytes need no schema.
+            return Optional.empty();
+        }
+    }
+
+    String line(Entry entry) {
+        ByteBuffer command = entry.payload().duplicate();
+        int rise = VersionEntry.versionOf(entry);
+        boolean isRise = rise != VersionEntry.NONE;
+        Map<String, String> origin = isRise ? Map.of() : readOrigin(entry.type(), command);
+        Optional<String> text = isRise ? Optional.of(String.valueOf(rise)) : text(entry.type(), command.slice());
+        Optional<String> description = text.isPresent() ? Optional.empty() : describe(entry.type(), command);
+        String content = text.orElseGet(() -> ByteString.of(command).base64());
+        String type = isRise
+                ? "version"
+                : entry.type().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        if (json) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("index", entry.index());
+            fields.put("term", entry.term());
+            fields.put("timeMillis", entry.timeMillis());
+            fields.put("type", type);
+            fields.putAll(origin);
+            fields.put(text.isPresent() ? "text" : "base64", content);
+            description.ifPresent(known -> fields.put("description", known));
+            return JSON.toJson(fields);
+        }
+        StringBuilder payload = new StringBuilder();
+        origin.forEach(
+                (name, value) -> payload.append(name).append('=').append(value).append(' '));
+        payload.append(text.isPresent() ? "" : "base64:").append(content);
+        description.ifPresent(known -> payload.append('\t').append(escape(known)));
+        return (entry.index() + "\t" + entry.term() + "\t" + type + "\t" + payload).stripTrailing();
+    }
+
+    private Optional<String> describe(Entry.Type type, ByteBuffer command) {
+        return switch (type) {
+            case NO_OP, CONFIGURATION, REGISTER -> Optional.empty();
+            case COMMAND, SESSION_COMMAND, KEYED_COMMAND ->
+                commandSchema.isPresent()
+                        ? ValueFormatter.format(commandSchema.get(), command, MAX_DESCRIPTION_CHARS)
+                        : CommandFormatter.format(command, MAX_DESCRIPTION_CHARS);
+        };
+    }
+
+    /** A value must not begin another column or line, or garble a terminal. */
+    private static String escape(String text) {
+        return INVISIBLE
+                .matcher(text)
+                .replaceAll(found ->
+                        String.format(Locale.ROOT, "‹%02X›", found.group().codePointAt(0)));
+    }
+
+    /** Reads what precedes the command in a payload: its session and number, or its key. */
+    private static Map<String, String> readOrigin(Entry.Type type, ByteBuffer payload) {
+        Map<String, String> origin = new TreeMap<>();
+        if (type == Entry.Type.SESSION_COMMAND) {
+            origin.put("session", String.valueOf(payload.getLong()));
+            origin.put("sequence", String.valueOf(payload.getLong()));
+            long unusedSeen = payload.getLong();
+        } else if (type == Entry.Type.KEYED_COMMAND) {
+            byte[] key = new byte[Short.toUnsignedInt(payload.getShort())];
+            payload.get(key);
+            origin.put("key", new String(key, StandardCharsets.UTF_8));
+        }
+        return origin;
+    }
+
+    /** Returns the readable text of an entry: its command, if that is one line of text. */
+    private static Optional<String> text(Entry.Type type, ByteBuffer command) {
+        if (type == Entry.Type.CONFIGURATION) {
+            return Optional.of(Configuration.decode(command).toString());
+        }
+        try {
+            String text = StandardCharsets.UTF_8.newDecoder().decode(command).toString();
+            return text.codePoints().anyMatch(Character::isISOControl) ? Optional.empty() : Optional.of(text);
+        } catch (CharacterCodingException bytes) {
+            return Optional.empty();
+        }
+    }
+}
