@@ -28,7 +28,7 @@ groups:
           severity: page
         annotations:
           summary: "No node of the cluster {{ $labels.cluster }} answers Prometheus"
-          description: "Start the nodes. If they run, look at their network and at the token of Prometheus. If the cluster was removed for good, silence this for a day."
+          description: "Start the nodes; if they have halted, first fix the cause that their logs name. If they run, look at their network and at the token of Prometheus. If the cluster was removed for good, silence this for a day."
 
       # The leader of the catalog lists the groups that should run. In a cluster without that list,
       # they are those of the last day, as long as some other group runs.

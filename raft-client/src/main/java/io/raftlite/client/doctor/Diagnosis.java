@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 
 /** Turns the {@link GroupState} of a cluster into problems and advice, worst first. Every display of cluster health uses it. */
 public final class Diagnosis {
+    /** A program usually ends when its node halts, and then looks like one that was stopped. */
+    private static final String IF_HALTED = "; if a node has halted, first fix the cause that its log names";
+
     private static final String FREE_SPACE = "free space there; the nodes then resume by themselves";
     private static final String AFTER_QUORUM =
             "first do what is said about the quorum; no member can be changed without one";
@@ -257,7 +260,11 @@ public final class Diagnosis {
                 .filter(node -> UnreachableReason.of(node) != UnreachableReason.STOPPED)
                 .findFirst();
         if (running.isEmpty()) {
-            problem("no node responds: " + reasons, "start the nodes, or give other addresses: ", Advice.ENDPOINTS);
+            problem(
+                    "no node responds: " + reasons,
+                    "start the nodes, or give other addresses: ",
+                    Advice.ENDPOINTS,
+                    IF_HALTED);
         } else if (status.nodes().stream().anyMatch(state::isOutdated)) {
             adviseWithoutConfiguration(down);
         } else if (state.of(running.get()) == MemberState.NOT_OPENED && !down.isEmpty()) {
@@ -290,13 +297,16 @@ public final class Diagnosis {
                 "the quorum is lost: " + halted.size() + " of " + state.voterCount() + " voters "
                         + (halted.size() == 1 ? "has" : "have") + " halted, " + name(halted.get(0)) + " with: "
                         + haltReason(halted.get(0)),
-                down.stream().allMatch(this::awaitsSpace) ? FREE_SPACE : "fix the cause, and " + startAdvice(down));
+                down.stream().allMatch(this::awaitsSpace)
+                        ? FREE_SPACE
+                        : "fix the cause, and " + startAdvice(down) + ifApplyThrew(halted));
     }
 
     private void adviseLost(List<NodeStatus> down) {
         problem(
                 leader.map(node -> node.name() + " leads without a quorum: ").orElse("the quorum is lost: ") + count(),
-                startAdvice(down));
+                startAdvice(down),
+                IF_HALTED);
         remark(
                 "the others can continue without " + names(down) + ", but lose what only these have",
                 "only if their disks are lost: ",
@@ -329,7 +339,8 @@ public final class Diagnosis {
             problem(
                     "the quorum is at risk: " + count() + "; one more failure stops the cluster",
                     startAdvice(down) + ", or replace it: ",
-                    change.replace(down.get(0).id()));
+                    change.replace(down.get(0).id()),
+                    ifApplyThrew(down));
         }
     }
 
@@ -382,6 +393,15 @@ public final class Diagnosis {
                 .collect(Collectors.joining(", and "));
     }
 
+    /** The advice has a condition, because a full heap and an unreadable snapshot are reported as failures of the state machine too. */
+    private String ifApplyThrew(List<NodeStatus> nodes) {
+        return nodes.stream()
+                        .anyMatch(node -> !awaitsSpace(node) && haltReason(node).contains("the state machine failed"))
+                ? "; if apply or a migration has thrown, keep the data and start a corrected program, because each start applies"
+                        + " that entry again: see docs/guide/debug.md"
+                : "";
+    }
+
     private boolean awaitsSpace(NodeStatus node) {
         return state.has(node, own -> own.response().awaitsSpace());
     }
@@ -428,7 +448,8 @@ public final class Diagnosis {
                         awaitsSpace(node)
                                 ? "free space on its disk; it then resumes by itself"
                                 : versions.adviceIfTooOld(node.id())
-                                        .orElse("fix the cause, and restart it; its log has more"));
+                                        .orElseGet(() -> "fix the cause, and restart it; its log has more"
+                                                + ifApplyThrew(List.of(node))));
             case NOT_OPENED, DISTANT, DOWN -> {
                 adviseSilent(node, own);
                 examineRefusal(node);

@@ -31,6 +31,9 @@ public record RepairState(
         boolean foundsAlone,
         boolean needsCatalog) {
 
+    /** The detail of {@link Next#DOWN} for a member that has halted with sound data. */
+    public static final String HALTED = "it has halted";
+
     /** What a repair does next. */
     public enum Next {
         NOTHING,
@@ -118,7 +121,7 @@ public record RepairState(
                 return state(Next.DOWN, node.problem());
             }
             if (own == MemberState.HALTED && !isDamaged()) {
-                return state(Next.DOWN, "it has halted");
+                return state(Next.DOWN, HALTED);
             }
             boolean seemsSound = cause().isEmpty() && own != MemberState.NOT_OPENED;
             if (seemsSound

@@ -61,7 +61,7 @@ class VerdictTest {
     void cluster_without_a_majority_says_what_to_start() {
         assertThat(verdict(up("A", "candidate", 9), down("B"), down("C")))
                 .isEqualTo("the quorum is lost: 1 of 3 voters respond, 2 are needed; start B (http://b:5000) and"
-                        + " C (http://c:5000)");
+                        + " C (http://c:5000); if a node has halted, first fix the cause that its log names");
         assertThat(verdict(up("A", "leader", 9), down("B"), down("C")))
                 .startsWith("A leads without a quorum: 1 of 3 voters respond, 2 are needed");
     }
