@@ -83,6 +83,12 @@ final class CheckedMachine extends ForwardingMachine {
             }
 
             @Override
+            public void writeCanonicalTo(OutputStream out) throws IOException {
+                new DataOutputStream(out).writeLong(last);
+                captured.writeCanonicalTo(out);
+            }
+
+            @Override
             public void release() {
                 unreleased.remove(captured);
                 captured.release();

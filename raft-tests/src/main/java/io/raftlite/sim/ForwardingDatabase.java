@@ -55,6 +55,11 @@ abstract class ForwardingDatabase extends ForwardingMachine implements DurableSt
     }
 
     @Override
+    public long copyBytes(long fileBytes) throws Exception {
+        return machine.copyBytes(fileBytes);
+    }
+
+    @Override
     public void restore(long index, InputStream snapshot) throws IOException {
         machine.restore(index, snapshot);
     }
