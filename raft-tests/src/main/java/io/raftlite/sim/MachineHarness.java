@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.RaftException;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
@@ -99,6 +100,8 @@ final class MachineHarness {
     int versionNeededBy(byte[] command) {
         try {
             return machine.declaredVersions().isEmpty() ? 1 : machine.versionNeededBy(readOnly(command.clone()));
+        } catch (SimulationException broken) {
+            throw broken;
         } catch (RuntimeException refusal) {
             return Integer.MAX_VALUE;
         }
@@ -122,7 +125,22 @@ final class MachineHarness {
         }
     }
 
-    /** Returns whether the machine accepts a command. */
+    /** Returns whether the command of a client passes the check before the log. That may use a clock, so two calls may differ. */
+    boolean admits(byte[] command) {
+        try {
+            machine.validateSubmittedBytes(readOnly(command.clone()));
+            return true;
+        } catch (IllegalArgumentException | RaftException refusal) {
+            return false;
+        } catch (RuntimeException other) {
+            throw new SimulationException(
+                    "the check before the log refuses by IllegalArgumentException alone: it throws " + other + " at "
+                            + describe(command),
+                    other);
+        }
+    }
+
+    /** Returns whether {@code validate} accepts a command, of a client or of a timer. */
     boolean accepts(byte[] command) {
         try {
             machine.validate(readOnly(command.clone()));
@@ -170,6 +188,8 @@ final class MachineHarness {
     byte[] query(long timeMillis, byte[] query) {
         try {
             return bytes(machine.query(timeMillis, readOnly(query.clone())));
+        } catch (SimulationException broken) {
+            throw broken;
         } catch (RuntimeException failure) {
             return failure.getClass().getName().getBytes(StandardCharsets.UTF_8);
         }

@@ -48,6 +48,10 @@ final class StateMachineChecks {
     private final long seed;
     private final Lots random;
     private final List<byte[]> drawn = new ArrayList<>();
+
+    /** The drawn commands that have passed the check before the log. Only these reach {@code validate}. */
+    private final List<byte[]> admitted = new ArrayList<>();
+
     private final List<byte[]> queryBytes = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final ResourceTracker resources = new ResourceTracker(new TempDirectories());
@@ -140,7 +144,12 @@ final class StateMachineChecks {
 
     private void checkOtherRules() {
         try {
-            check(List.of(this::timerIsPure, this::applyKeepsNoBuffer, this::validateIsPure, this::queryIsPure));
+            check(List.of(
+                    this::timerIsPure,
+                    this::applyKeepsNoBuffer,
+                    this::checkBeforeLogIsPure,
+                    this::validateIsPure,
+                    this::queryIsPure));
             check(
                     isDurable
                             ? new DatabaseChecks(factory, resources, steps, queryBytes, queryMillis, random).rules()
@@ -199,6 +208,7 @@ final class StateMachineChecks {
                     last,
                     Stream.generate(() -> bytes(commands.next(others, List.of())))
                             .limit(2L * BATCH)
+                            .filter(machine::admits)
                             .filter(machine::accepts)
                             .filter(machine::isInForce)
                             .toList());
@@ -256,6 +266,10 @@ final class StateMachineChecks {
                 drawn.add(bytes(commands.next(random, log.results())));
             }
             log.skip(random.between(1, 3));
+            if (!validator.admits(drawn.get(i))) {
+                continue;
+            }
+            admitted.add(drawn.get(i));
             if (validator.accepts(drawn.get(i))) {
                 log.append(drawn.get(i));
             }
@@ -374,12 +388,22 @@ final class StateMachineChecks {
                         + " used again, two machines differ in ");
     }
 
+    private void checkBeforeLogIsPure() {
+        MachineHarness asked = plain();
+        drawn.forEach(asked::admits);
+        requireAlike(
+                asked,
+                plain(),
+                List.of(),
+                "the check before the log changes nothing: a machine that was asked differs in ");
+    }
+
     private void validateIsPure() {
         MachineHarness fresh = plain();
         MachineHarness asked = plain();
         Iterator<Step> next = steps.iterator();
         int applied = 0;
-        for (byte[] command : drawn) {
+        for (byte[] command : admitted) {
             boolean accepted = fresh.accepts(command);
             SafetyChecker.require(
                     asked.accepts(command) == accepted,

@@ -28,6 +28,8 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>new machines are equal, and share no state;
+ *   <li>{@linkplain StateMachine#validateSubmittedBytes the check before the log} changes nothing. It may use a clock; a command that it
+ *       refuses is left out, and timers skip it;
  *   <li>{@code validate} throws only {@link IllegalArgumentException}, decides the same in every state, and changes
  *       nothing;
  *   <li>{@code apply} is deterministic, throws nothing for a command that {@code validate} accepts, and neither keeps
@@ -92,7 +94,7 @@ public final class StateMachineContract {
         return new StateMachineContract(factory);
     }
 
-    /** Sets how to create a random command; {@code validate} may refuse some. */
+    /** Sets how to create a random command; the machine may refuse some. */
     public StateMachineContract commands(Function<Lots, ByteBuffer> commands) {
         this.commands = Optional.of(Generator.of(commands));
         return this;
@@ -209,7 +211,9 @@ public final class StateMachineContract {
                 repeated.add(checks);
             }
         }
-        SafetyChecker.require(applied > 0, "validate refuses every command that was drawn, so that nothing was tried");
+        SafetyChecker.require(
+                applied > 0,
+                "checkBeforeLog or validate refuses every command that was drawn, so that nothing was tried");
         repeated.forEach(StateMachineChecks::repeatLater);
         repeated.forEach(StateMachineChecks::checkEqualDeadlines);
         return hash;

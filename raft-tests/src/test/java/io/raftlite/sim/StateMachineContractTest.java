@@ -548,7 +548,8 @@ class StateMachineContractTest {
                 .isThrownBy(() -> StateMachineContract.of(WordListMachine::new)
                         .commands(random -> WordListMachine.bytes("-"))
                         .check())
-                .withMessage("validate refuses every command that was drawn, so that nothing was tried");
+                .withMessage(
+                        "checkBeforeLog or validate refuses every command that was drawn, so that nothing was tried");
     }
 
     @Test
