@@ -184,6 +184,8 @@ final class DatabaseHarness {
             try {
                 results.add(ByteBuffer.wrap(MachineHarness.bytes(
                         view.query(timeMillis, ByteBuffer.wrap(query).asReadOnlyBuffer()))));
+            } catch (SimulationException broken) {
+                throw broken;
             } catch (Exception allowed) {
                 results.add(StandardCharsets.UTF_8.encode(allowed.getClass().getName()));
             }

@@ -84,7 +84,8 @@ public final class DriverProcess<M extends StateMachine> {
     public ReplicaDriver.Builder builder(List<String> founders) {
         // The origin of a clock is arbitrary, so this one overflows soon.
         long originNanos = Long.MAX_VALUE - world.clock.nanoTime() - random.between(0, 2_000_000_000L);
-        ReplicaDriver.Builder builder = ReplicaDriver.builder(id(), founders, checked)
+        ReplicaDriver.Builder builder = ReplicaDriver.builder(
+                        id(), founders, new ReportingMachine(checked, this::remember))
                 .storage((cluster, self, initial) -> server.open(cluster, initial))
                 .transport(this::connect)
                 .clock(() -> originNanos + world.clock.nanoTime())
@@ -148,6 +149,13 @@ public final class DriverProcess<M extends StateMachine> {
         checked.releaseSnapshots();
     }
 
+    /** A process that crashes within a task still runs to the end of that task, which does not count. */
+    private void remember(SimulationException violation) {
+        if (!hasEnded) {
+            world.fail(violation);
+        }
+    }
+
     private MemberTransport connect(ReplicaDriver member) {
         if (driver != null) {
             throw new IllegalStateException("a process starts one member; call restart(\"" + id() + "\") for the next");
@@ -196,7 +204,13 @@ public final class DriverProcess<M extends StateMachine> {
 
         @Override
         public void download(Ready.Fetch fetch, OutputStream to) throws IOException {
-            to.write(world.network.download(server.id(), fetch));
+            try {
+                to.write(world.network.download(server.id(), fetch));
+            } catch (SimulationException violation) {
+                // A driver only logs a failed download.
+                remember(violation);
+                throw violation;
+            }
         }
 
         @Override

@@ -93,9 +93,7 @@ final class DriverWorld {
 
     /** Fails the run after the current event. A driver and its futures would swallow an exception. */
     void fail(SimulationException failure) {
-        failures.checkInCallback(() -> {
-            throw failure;
-        });
+        failures.remember(failure);
     }
 
     /** Fails the run because of a wait for a future of {@code owner}, and returns the exception that ends the wait. */

@@ -5,13 +5,14 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the report of a violation: the seed, the last events, and the state of each server. */
+/** Remembers the first violation of a run, and creates its report: the seed, the last events, and the state of each server. */
 final class FailureReporter {
     private final long seed;
     private final EventQueue eventQueue;
     private final EventTrace trace;
     private final Supplier<String> servers;
     private @Nullable SimulationException deferred;
+    private boolean hasReported;
 
     FailureReporter(long seed, EventQueue eventQueue, EventTrace trace, Supplier<String> servers) {
         this.seed = seed;
@@ -27,6 +28,7 @@ final class FailureReporter {
 
     /** Like {@link #withReport(Throwable)}, with another text above the report. */
     SimulationException withReport(String headline, Throwable failure) {
+        hasReported = true;
         if (failure instanceof SimulationException known && known.hasReport()) {
             return known;
         }
@@ -46,11 +48,25 @@ final class FailureReporter {
         try {
             check.run();
         } catch (SimulationException failure) {
-            deferred = deferred == null ? failure : deferred;
-            // Groups share the event queue, so another group's simulation may be running it: throw from an event too.
-            eventQueue.in(0, () -> {
-                throw withReport(failure);
-            });
+            remember(failure);
+        } catch (RuntimeException | AssertionError failure) {
+            remember(new SimulationException(failure.toString(), failure));
+        }
+    }
+
+    /** Fails the run after the current event, even if a replica or a future swallows the exception. */
+    void remember(SimulationException violation) {
+        deferred = deferred == null ? violation : deferred;
+        // Groups share the event queue, so another group's simulation may be running it: throw from an event too.
+        eventQueue.in(0, () -> {
+            throw withReport(violation);
+        });
+    }
+
+    /** Throws a violation that came after the last event, unless the test has seen this run fail. */
+    void throwIfUnreported() {
+        if (deferred != null && !hasReported) {
+            throw withReport(deferred);
         }
     }
 
@@ -63,7 +79,9 @@ final class FailureReporter {
     /** Runs a task, and adds the report to its failure. */
     <T> T runWithReport(Supplier<T> work) {
         try {
-            return work.get();
+            T result = work.get();
+            throwIfFailed();
+            return result;
         } catch (RuntimeException failure) {
             throw withReport(failure);
         }

@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +33,12 @@ final class ReferenceStates {
         if (snapshotsMayDiffer) {
             return;
         }
-        byte[] state = content(machine);
+        byte[] state;
+        try {
+            state = content(machine);
+        } catch (UncheckedIOException failure) {
+            throw new SimulationException(String.valueOf(failure.getMessage()), failure);
+        }
         hashes.put(index, Arrays.hashCode(state));
         if (MachineInvariants.typed(machine).isPresent()) {
             kept.put(index, state);
@@ -67,7 +73,8 @@ final class ReferenceStates {
         try {
             return MachineCalls.content(machine.snapshot());
         } catch (IOException failure) {
-            throw new SimulationException("a state could not be written: " + failure, failure);
+            // This is no violation at a server, which tries again later.
+            throw new UncheckedIOException("a state could not be written: " + failure, failure);
         }
     }
 }

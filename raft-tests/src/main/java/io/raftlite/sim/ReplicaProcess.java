@@ -64,7 +64,7 @@ final class ReplicaProcess implements SimProcess {
                 server.clock(),
                 server.storage(),
                 fetcher,
-                checked,
+                new ReportingMachine(checked, this::remember),
                 new Replica.Workers(
                         this::enqueue, this::later, task -> world.eventQueue().in(0, task)),
                 new Replica.Options(LogLimit.NONE, state));
@@ -79,6 +79,19 @@ final class ReplicaProcess implements SimProcess {
         } else {
             iterate(unused -> {});
         }
+    }
+
+    /** A process that crashes within a task still runs to the end of that task, which does not count. */
+    private void remember(SimulationException violation) {
+        if (!ended && !hasCrashed()) {
+            world.failures().remember(new SimulationException(violation.getMessage() + releaseHint(), violation));
+        }
+    }
+
+    private String releaseHint() {
+        boolean isEarlier =
+                MachineInvariants.isUnderTest(world.machines().model()) && !MachineInvariants.isUnderTest(machine);
+        return isEarlier ? OF_EARLIER : "";
     }
 
     private boolean hasCrashed() {
@@ -234,11 +247,9 @@ final class ReplicaProcess implements SimProcess {
             });
             return;
         }
-        boolean isEarlier =
-                MachineInvariants.isUnderTest(world.machines().model()) && !MachineInvariants.isUnderTest(machine);
         SafetyChecker.require(
                 server.storage().isFailed() || server.isMachineBroken(),
-                server.id() + " halted: " + cause.getMessage() + (isEarlier ? OF_EARLIER : ""));
+                server.id() + " halted: " + cause.getMessage() + releaseHint());
         server.end(this);
     }
 

@@ -1,5 +1,7 @@
 package io.raftlite.sim;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +10,7 @@ final class SeedRun {
     private static final ThreadLocal<@Nullable SeedRun> CURRENT = new ThreadLocal<>();
 
     private final long seed;
+    private final List<FailureReporter> ofEarlierClusters = new ArrayList<>();
     private @Nullable FailureReporter reporter;
 
     SeedRun(long seed) {
@@ -20,6 +23,7 @@ final class SeedRun {
         CURRENT.set(this);
         try {
             test.accept(seed);
+            ofEarlierClusters.forEach(FailureReporter::throwIfUnreported);
             if (reporter != null) {
                 // A listener may have failed after the test last let time pass, as in a stop().
                 reporter.throwIfFailed();
@@ -37,6 +41,9 @@ final class SeedRun {
     static void reportWith(FailureReporter reporter) {
         SeedRun current = CURRENT.get();
         if (current != null) {
+            if (current.reporter != null) {
+                current.ofEarlierClusters.add(current.reporter);
+            }
             current.reporter = reporter;
         }
     }

@@ -128,9 +128,12 @@ public final class Simulation {
     /**
      * Closes the state machines that are durable or {@link AutoCloseable}, and deletes their directories. Other machines need
      * no such call. The simulation must not be used afterwards.
+     *
+     * @throws SimulationException for a violation that no other call has thrown
      */
     public void close() {
         machines.resources().close();
+        failures.throwIfUnreported();
     }
 
     /** Creates an empty storage, unless a disk was given; each storage has its own random numbers. */

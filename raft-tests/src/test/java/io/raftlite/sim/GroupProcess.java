@@ -83,7 +83,11 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
                 context.host.clock(),
                 withLog(DiskStorage.of(data), new CheckedLog(context, data.log())),
                 new FileFetcher(context, this),
-                new CheckedMachine(server.checked(), group.checker(), machine),
+                new ReportingMachine(
+                        new CheckedMachine(server.checked(), group.checker(), machine),
+                        violation -> context.check(() -> {
+                            throw violation;
+                        })),
                 // The shorter request timeout ends before the clients give up, so that they see its outcome.
                 Duration.ofMillis(context.jvm.random().oneOf(List.of(300, 2_000))));
         this.engine = new SimulatedEngine(context.shared, parts, Registers.get("n"), this);

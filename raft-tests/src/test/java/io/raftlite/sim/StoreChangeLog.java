@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What each command of one cluster has changed, by the {@link StoreModel}. The checker's own replica applies a command as soon as
@@ -27,9 +26,6 @@ final class StoreChangeLog implements SimulatedStore.Listener {
     private final TreeMap<Long, CommandEffect> effects = new TreeMap<>();
     private final Consumer<Change> whenCommitted;
 
-    /** A replica survives the exception of a query, so the next command reports it. */
-    private @Nullable SimulationException wrongQuery;
-
     StoreChangeLog() {
         this(change -> {});
     }
@@ -41,9 +37,6 @@ final class StoreChangeLog implements SimulatedStore.Listener {
 
     @Override
     public void applied(ApplyContext entry, ByteBuffer command, ByteBuffer result, List<Change> seen) {
-        if (wrongQuery != null) {
-            throw wrongQuery;
-        }
         long index = entry.index();
         if (!effects.containsKey(index)) {
             add(entry, command, seen);
@@ -79,12 +72,7 @@ final class StoreChangeLog implements SimulatedStore.Listener {
 
     @Override
     public void queried(long index, long timeMillis, ByteBuffer query, ByteBuffer result) {
-        try {
-            new StoreQueryModel(at(index), timeMillis).require(index, query, result);
-        } catch (SimulationException wrong) {
-            wrongQuery = wrong;
-            throw wrong;
-        }
+        new StoreQueryModel(at(index), timeMillis).require(index, query, result);
     }
 
     private StoreModel at(long index) {
