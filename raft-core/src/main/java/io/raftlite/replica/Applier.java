@@ -5,6 +5,7 @@ import io.raftlite.EntryId;
 import io.raftlite.RaftException;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.version.ApplyObserver;
+import io.raftlite.version.RunningEntry;
 import io.raftlite.version.SnapshotHead;
 import io.raftlite.version.VersionEntry;
 import java.io.DataInputStream;
@@ -190,7 +191,7 @@ final class Applier {
         failed = true;
         observer.failed();
         String suffix = running()
-                .map(entry -> "; it was applying " + CommitLogger.text(entry, machine, hidesCommands))
+                .map(entry -> RunningEntry.WAS_APPLYING + CommitLogger.text(entry, machine, hidesCommands))
                 .orElse("");
         return new ApplyFailedException(at, cause, suffix);
     }

@@ -39,6 +39,12 @@ class FaultyProgramTest {
             var unused = node.submit(shop, new Shop.Order(7));
 
             assertThatThrownBy(() -> node.stopped().get(1, MINUTES)).hasMessageContaining("; it was applying " + text);
+            try (InputStream status = address.resolve("/api/v1/status").toURL().openStream()) {
+                assertThat(status)
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("by zero")
+                        .doesNotContain(text);
+            }
         }
         assertThatThrownBy(() -> RaftNode.check(config, new Shop(1, pieces -> 1 / (pieces - 7))))
                 .hasMessageContaining("; it was applying " + text);

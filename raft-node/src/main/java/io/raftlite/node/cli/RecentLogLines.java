@@ -8,6 +8,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.raftlite.node.api.ProcessLog;
 import io.raftlite.node.http.AccessDeniedLog;
 import io.raftlite.node.http.AdminLog;
+import io.raftlite.version.RunningEntry;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -83,7 +84,8 @@ final class RecentLogLines extends AppenderBase<ILoggingEvent> implements Proces
     }
 
     private static String withoutContent(String message) {
-        return BODY.matcher(KEY.matcher(message).replaceAll("/…")).replaceFirst("$1 …$2");
+        return BODY.matcher(KEY.matcher(RunningEntry.withoutCommand(message)).replaceAll("/…"))
+                .replaceFirst("$1 …$2");
     }
 
     @Override

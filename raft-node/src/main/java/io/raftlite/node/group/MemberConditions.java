@@ -45,6 +45,7 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.protocol.StatusResponse.Condition;
+import io.raftlite.version.RunningEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -191,7 +192,7 @@ public final class MemberConditions implements GroupChecks.Group {
         if (lifecycle.isAsked()) {
             found.add(lifecycle
                     .cause()
-                    .map(cause -> Condition.of(HALTED, String.valueOf(cause), true))
+                    .map(cause -> Condition.of(HALTED, RunningEntry.withoutCommand(String.valueOf(cause)), true))
                     .orElseGet(() -> Condition.of(STOPPING, "the node is about to stop", true)));
             return found;
         }

@@ -190,7 +190,7 @@ public final class SlowCommandMonitor {
             lastExplanation = Optional.of(new Explanation(whole, nowNanos));
             if (mayLog.getAsBoolean() && logger.isWarnEnabled()) {
                 String suffix = cause.get()
-                        .map(entry -> "; it is applying index=" + entry.index() + " " + entry.text())
+                        .map(entry -> RunningEntry.IS_APPLYING + "index=" + entry.index() + " " + entry.text())
                         .orElse("");
                 logger.warn("{} [STATE] commands are slow: {}{}", name, whole, suffix);
             }

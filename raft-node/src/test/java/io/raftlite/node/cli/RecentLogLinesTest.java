@@ -39,6 +39,14 @@ class RecentLogLinesTest {
     }
 
     @Test
+    void the_command_of_a_halt_or_of_a_slow_apply_is_not_kept() {
+        logger.error("the node halts: / by zero; it was applying SET secret=1");
+        logger.warn("commands are slow; it is applying index=5 SET secret=1");
+
+        assertThat(lines.after(0).lines()).hasSize(2).noneMatch(line -> line.contains("secret"));
+    }
+
+    @Test
     void nothing_that_a_client_has_sent_is_kept() {
         logger.info(MarkerFactory.getMarker("COMMIT"), "A t1 LEADER [COMMIT] index=1 term=1 {}", "SET secret=1");
         logger.debug("secret");
