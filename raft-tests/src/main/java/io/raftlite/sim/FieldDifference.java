@@ -18,6 +18,7 @@ import java.util.Optional;
 record FieldDifference(String path, String one, String other) {
 
     private static final int MAX_SHOWN = 200;
+    private static final String ORDER = "the order";
 
     static Optional<FieldDifference> between(Object one, Object other) {
         return at("", one, other);
@@ -76,7 +77,7 @@ record FieldDifference(String path, String one, String other) {
     private static Optional<FieldDifference> ofLists(String path, List<?> one, List<?> other) {
         if (!one.equals(other) && one.size() == other.size() && one.containsAll(other) && other.containsAll(one)) {
             return Optional.of(
-                    new FieldDifference("the order" + (path.isEmpty() ? "" : " of " + path), show(one), show(other)));
+                    new FieldDifference(ORDER + (path.isEmpty() ? "" : " of " + path), show(one), show(other)));
         }
         for (int i = 0; i < Math.max(one.size(), other.size()); i++) {
             Optional<FieldDifference> found = at(
@@ -88,6 +89,10 @@ record FieldDifference(String path, String one, String other) {
             }
         }
         return Optional.empty();
+    }
+
+    boolean isOfOrder() {
+        return path.startsWith(ORDER);
     }
 
     /** Returns a value as text of a limited length. */

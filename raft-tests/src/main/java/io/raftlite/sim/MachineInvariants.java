@@ -25,6 +25,9 @@ final class MachineInvariants {
 
     private record TimedInvariant(String name, BiPredicate<StateMachine, Long> holds) {}
 
+    private static final String ORDER_ADVICE =
+            "; a HashMap or HashSet has another order after a restore, unlike a LinkedHashMap, a TreeMap or their sets";
+
     private final List<Invariant> invariants = new ArrayList<>();
     private final List<TimedInvariant> timed = new ArrayList<>();
     private Optional<Function<ByteBuffer, String>> describer = Optional.empty();
@@ -110,7 +113,7 @@ final class MachineInvariants {
                 return FieldDifference.between(
                                 typed.get().decodeSnapshot(new ByteArrayInputStream(one)),
                                 typed.get().decodeSnapshot(new ByteArrayInputStream(other)))
-                        .map(field -> ": " + field.format(conjunction))
+                        .map(field -> ": " + field.format(conjunction) + (field.isOfOrder() ? ORDER_ADVICE : ""))
                         .orElse("");
             }
         } catch (IOException | RuntimeException unreadable) {

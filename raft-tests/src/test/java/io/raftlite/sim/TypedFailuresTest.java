@@ -7,6 +7,7 @@ import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +172,35 @@ class TypedFailuresTest {
                 }))
                 .hasMessageStartingWith("apply is deterministic")
                 .hasMessageContaining("deadlines[0] is ");
+    }
+
+    @Test
+    void a_hash_map_in_the_state_is_reported_with_its_remedy() {
+        StateMachineContract contract = StateMachineContract.of(LiveHashMap::new)
+                .commands(random -> Codec.of(Long.class).encode(random.between(1, 5_000)));
+
+        assertThatThrownBy(contract::check)
+                .hasMessageContaining("the order of keys")
+                .hasMessageContaining("LinkedHashMap");
+    }
+
+    private static final class LiveHashMap extends TypedMachine<Long, Long, Map<Long, Long>> {
+        private Map<Long, Long> counts = new HashMap<>();
+
+        @Override
+        protected Long apply(Long key) {
+            return counts.merge(key, 1L, Long::sum);
+        }
+
+        @Override
+        protected Map<Long, Long> state() {
+            return counts;
+        }
+
+        @Override
+        protected void restore(Map<Long, Long> state) {
+            counts = state;
+        }
     }
 
     @Test
