@@ -95,6 +95,9 @@ public final class ProgramGuard implements ApplyObserver {
     private Phase phase;
     private boolean isRisen;
 
+    /** The end of a log whose rise an earlier run has applied, until a digest confirms the replay; else 0. */
+    private long unconfirmedUpTo;
+
     /** The last command or rise since a snapshot has replaced the state. */
     private EntryId lastChange = EntryId.ZERO;
 
@@ -148,6 +151,8 @@ public final class ProgramGuard implements ApplyObserver {
                 program.latest() < start.lastRun.map(RunRecord::latest).orElse(0);
         boolean refuses = program.latest() > 0 && !isRollback && !program.acceptsChanges();
         this.heldUntil = refuses ? endIndex : 0;
+        this.unconfirmedUpTo =
+                digestsState() && start.lastRun.filter(RunRecord::hasRisen).isPresent() ? log.lastIndex() : 0;
         if (founds) {
             store(false);
         }
@@ -212,10 +217,12 @@ public final class ProgramGuard implements ApplyObserver {
         return heldUntil;
     }
 
-    /** After a warning, the previous release must still be able to replay the entries that were compared. */
+    /** After a warning, or a replay whose state was not compared, the previous release must still be able to replay those entries. */
     @Override
     public boolean hasPassed(long index) {
-        return phase == Phase.RECORDING && (difference.isEmpty() || index > endIndex);
+        return (phase == Phase.RECORDING || phase == Phase.KEEPING_LAST_RUN)
+                && index > unconfirmedUpTo
+                && (difference.isEmpty() || index > endIndex);
     }
 
     @Override
@@ -229,6 +236,10 @@ public final class ProgramGuard implements ApplyObserver {
     @Override
     public void migrated(Entry entry) {
         isRisen = true;
+        if (phase == Phase.KEEPING_LAST_RUN) {
+            // The rise must be stored, and it ends the way back to the last run.
+            phase = Phase.RECORDING;
+        }
         changed(entry);
     }
 
@@ -255,12 +266,14 @@ public final class ProgramGuard implements ApplyObserver {
                 .filter(state -> state.last().equals(lastChange) && stateType().keepsBytesOf(state.type()));
         digest = before.isPresent() ? computeDigest() : Optional.empty();
         phase = Phase.RECORDING;
+        unconfirmedUpTo = digest.isPresent() ? 0 : unconfirmedUpTo;
         if (digest.isPresent() && digest.get().sum() != before.orElseThrow().sum()) {
             differs(
                     resultsDiffer ? "other results and another state" : "another state",
-                    resultsDiffer || program.latest() > last.latest());
+                    resultsDiffer || program.latest() > last.latest(),
+                    true);
         } else if (resultsDiffer) {
-            differs("other results", digest.isEmpty());
+            differs("other results", digest.isEmpty(), program.latest() == 0);
         }
     }
 
@@ -282,19 +295,19 @@ public final class ProgramGuard implements ApplyObserver {
         }
     }
 
-    private void differs(String what, boolean isSevere) {
+    private void differs(String what, boolean isSevere, boolean keepsLastRun) {
         String fact = "the replay of the entries " + (baseIndex + 1) + " to " + endIndex + " gives " + what
                 + " than the last run";
         if (isSevere && heldUntil > 0) {
-            throw new IllegalStateException(
-                    fact + ": a rule has changed without a test of entry.version(), or apply is not deterministic."
-                            + " The data is intact, and the previous release still starts. " + Program.OVERRIDE
-                            + ", also to leave a faulty release");
+            throw new IllegalStateException(fact
+                    + ": a rule has changed without a test of entry.version(), or apply is not deterministic, or state() makes a list of a HashSet or HashMap."
+                    + " The data is intact, and the previous release still starts. " + Program.OVERRIDE
+                    + ", also to leave a faulty release");
         }
         logger.warn("{} [STATE] {}: a rule of the program has changed, or apply is not deterministic", name, fact);
         if (!program.acceptsChanges()) {
             difference = Optional.of(fact);
-            phase = program.latest() == 0 && !isRollback ? Phase.KEEPING_LAST_RUN : Phase.RECORDING;
+            phase = keepsLastRun && !isRollback ? Phase.KEEPING_LAST_RUN : Phase.RECORDING;
         }
     }
 

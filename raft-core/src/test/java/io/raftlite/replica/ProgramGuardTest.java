@@ -144,6 +144,33 @@ class ProgramGuardTest {
     }
 
     @Test
+    void rise_of_an_earlier_run_passes_only_once_a_digest_has_matched() throws IOException {
+        ProgramGuard withoutDigest = replayed(2, "8000");
+        withoutDigest.reached(1, true);
+        withoutDigest.close();
+
+        ProgramGuard unchecked = replayed(2, "8000");
+        unchecked.reached(1, true);
+        assertThat(unchecked.hasPassed(1)).isFalse();
+        unchecked.digestFinalState();
+        unchecked.close();
+
+        assertThat(replayed(2, "8000").hasPassed(1)).isTrue();
+    }
+
+    @Test
+    void other_state_does_not_become_the_reference_after_its_warning() throws IOException {
+        for (String state : List.of("80", "95")) {
+            ProgramGuard guard = replayed(1, state);
+            guard.digestFinalState();
+            guard.close();
+        }
+
+        assertThat(replayed(1, "95").difference()).isPresent();
+        assertThat(replayed(2, "80").difference()).isEmpty();
+    }
+
+    @Test
     void state_with_half_of_a_command_gets_no_digest() throws IOException {
         ProgramGuard guard = replayed(1, "half");
 

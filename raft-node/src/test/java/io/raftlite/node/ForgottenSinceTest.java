@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SuppressWarnings("SameNameButDifferent") // Two releases of one program have the same names.
 class ForgottenSinceTest {
     static final class First extends TypedMachine<First.Command, Long, Long> {
         sealed interface Command {}
