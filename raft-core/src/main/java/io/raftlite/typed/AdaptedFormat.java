@@ -53,8 +53,8 @@ record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored) implements
     }
 
     @Override
-    public Object capture(Object value) {
-        return new Captured(stored.capture(toStored(value)));
+    public Object capture(Object value, ByteArrayCapture arrays) {
+        return new Captured(stored.capture(toStored(value), arrays));
     }
 
     @Override

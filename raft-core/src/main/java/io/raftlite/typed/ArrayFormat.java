@@ -49,7 +49,7 @@ record ArrayFormat(Class<?> primitive, ValueFormat element) implements ValueForm
     }
 
     @Override
-    public Object capture(Object value) {
+    public Object capture(Object value, ByteArrayCapture arrays) {
         return copy(value, Array.getLength(value));
     }
 

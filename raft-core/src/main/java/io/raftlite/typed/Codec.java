@@ -51,6 +51,7 @@ public final class Codec<T> {
     private final ValueFormat format;
     private final List<Adapter<?, ?>> adapters;
     private final FormatResolver.Newest newest;
+    private final ByteArrayCapture arrays = new ByteArrayCapture();
 
     /** @param prototype the state of a new machine; see {@link CollectionOrder} */
     Codec(Type type, List<Adapter<?, ?>> adapters, EncodingPurpose purpose, @Nullable Object prototype) {
@@ -135,9 +136,10 @@ public final class Codec<T> {
         return format.schema();
     }
 
-    /** Returns a stand-in for a value that may change; see {@link ValueFormat#capture}. */
+    /** Returns a stand-in for a value that may change; see {@link ValueFormat#capture}. One thread at a time calls it. */
     Object capture(T value) {
-        return format.capture(value);
+        arrays.begin();
+        return format.capture(value, arrays);
     }
 
     /** Writes a value, or its {@linkplain #capture stand-in}. */

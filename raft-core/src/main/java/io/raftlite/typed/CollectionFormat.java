@@ -78,7 +78,7 @@ record CollectionFormat(
     }
 
     @Override
-    public Object capture(Object value) {
+    public Object capture(Object value, ByteArrayCapture arrays) {
         if (element.isImmutable() && IMMUTABLE.contains(value.getClass())) {
             return value;
         }
@@ -87,7 +87,7 @@ record CollectionFormat(
         Object[] values = kind == Schema.Kind.MAP ? new Object[captured.length] : null;
         int i = 0;
         for (Object one : all) {
-            Object copy = element.capture(required(one));
+            Object copy = element.capture(required(one), arrays);
             if (values != null) {
                 values[i] = ((Map.Entry<?, ?>) copy).getValue();
                 copy = ((Map.Entry<?, ?>) copy).getKey();
@@ -164,9 +164,11 @@ record CollectionFormat(
         }
 
         @Override
-        public Object capture(Object entry) {
+        public Object capture(Object entry, ByteArrayCapture arrays) {
             Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
-            return Map.entry(key.capture(FormatResolver.require(pair.getKey(), "a key")), value.capture(valueOf(pair)));
+            return Map.entry(
+                    key.capture(FormatResolver.require(pair.getKey(), "a key"), arrays),
+                    value.capture(valueOf(pair), arrays));
         }
 
         @Override

@@ -181,7 +181,7 @@ final class FormatResolver {
         }
 
         @Override
-        public Object capture(Object value) {
+        public Object capture(Object value, ByteArrayCapture arrays) {
             return value;
         }
 
@@ -224,8 +224,8 @@ final class FormatResolver {
         }
 
         @Override
-        public Object capture(Object value) {
-            return isImmutable() ? value : ((Optional<?>) value).map(content::capture);
+        public Object capture(Object value, ByteArrayCapture arrays) {
+            return isImmutable() ? value : ((Optional<?>) value).map(one -> content.capture(one, arrays));
         }
 
         @Override

@@ -14,6 +14,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The last components are left out if they are empty. So members of an older version, which lack them, can read the bytes.
  */
 final class RecordFormat implements ValueFormat {
-    private record Component(String name, Method accessor, Field field, ValueFormat format, int since) {
+    private record Component(
+            String name, Method accessor, @Nullable Field field, ValueFormat format, int since) {
+        /** Returns null if the module of the record exports its package, but does not open it. */
+        @Nullable
         Object field(Object value) {
-            return call(() -> field.get(value));
+            Field open = field;
+            return open == null ? null : call(() -> open.get(value));
         }
 
         Object of(Object value) {
@@ -57,13 +62,12 @@ final class RecordFormat implements ValueFormat {
                 Method accessor = one.getAccessor();
                 accessor.setAccessible(true);
                 Field field = type.getDeclaredField(one.getName());
-                field.setAccessible(true);
                 Object part = prototype == null ? null : call(() -> accessor.invoke(prototype));
                 String name = type.getSimpleName() + "." + one.getName();
                 components.add(new Component(
                         name,
                         accessor,
-                        field,
+                        field.trySetAccessible() ? field : null,
                         formats.ofComponent(name, GenericTypes.resolve(one.getGenericType(), declared), part),
                         formats.since(one, name)));
             }
@@ -91,7 +95,9 @@ final class RecordFormat implements ValueFormat {
         if (value instanceof Object[] captured) {
             Arrays.setAll(
                     parts,
-                    i -> captured[i] != null ? captured[i] : components.get(i).field(captured[parts.length]));
+                    i -> captured[i] != null
+                            ? captured[i]
+                            : Objects.requireNonNull(components.get(i).field(captured[parts.length])));
         } else {
             Arrays.setAll(parts, i -> components.get(i).of(value));
         }
@@ -149,7 +155,7 @@ final class RecordFormat implements ValueFormat {
      * is boxed. Only the field shows that: an accessor may return an immutable copy of a list that changes.
      */
     @Override
-    public Object capture(Object value) {
+    public Object capture(Object value, ByteArrayCapture arrays) {
         if (isImmutable) {
             return value;
         }
@@ -158,9 +164,9 @@ final class RecordFormat implements ValueFormat {
         boolean isShared = true;
         for (int i = 0; i < components.size(); i++) {
             Component component = components.get(i);
-            Object part = component.format.capture(component.of(value));
+            Object part = component.format.capture(component.of(value), arrays);
             Object field = component.field(value);
-            if (part != field && !(component.field.getType().isPrimitive() && part.equals(field))) {
+            if (part != field && !(component.accessor.getReturnType().isPrimitive() && part.equals(field))) {
                 captured[i] = part;
                 isShared = false;
             }

@@ -145,7 +145,7 @@ final class ScalarFormat<T> implements ValueFormat {
 
     @Override
     public void write(Object value, DataOutputStream out) throws IOException {
-        writer.write(out, type.cast(value));
+        writer.write(out, type.cast(value instanceof ByteArrayCapture.Shared shared ? shared.verified() : value));
     }
 
     @Override
@@ -170,8 +170,8 @@ final class ScalarFormat<T> implements ValueFormat {
     }
 
     @Override
-    public Object capture(Object value) {
-        return value instanceof byte[] bytes ? bytes.clone() : value;
+    public Object capture(Object value, ByteArrayCapture arrays) {
+        return value instanceof byte[] bytes ? arrays.capture(bytes) : value;
     }
 
     @Override

@@ -77,9 +77,9 @@ final class SealedInterfaceFormat implements ValueFormat {
     }
 
     @Override
-    public Object capture(Object value) {
+    public Object capture(Object value, ByteArrayCapture arrays) {
         String name = value.getClass().getSimpleName();
-        Object content = requireNonNull(records.get(name), name).capture(value);
+        Object content = requireNonNull(records.get(name), name).capture(value, arrays);
         return content == value ? value : new Captured(name, content);
     }
 

@@ -48,7 +48,7 @@ interface ValueFormat {
      * Returns a stand-in for a value, which later changes of that value do not reach. {@link #write} and {@link #isDefault} take it, in the
      * formats of this type for every {@link EncodingPurpose}. It shares what cannot change, and runs no constructor of the program.
      */
-    Object capture(Object value);
+    Object capture(Object value, ByteArrayCapture arrays);
 
     Schema schema();
 }

@@ -1,6 +1,7 @@
 package io.raftlite.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.replica.Snapshot;
 import java.io.ByteArrayOutputStream;
@@ -24,7 +25,7 @@ class LiveStateTest {
             new Adapter<>(AtomicLong.class, Long.class, AtomicLong::get, AtomicLong::new);
     private static final AtomicInteger constructed = new AtomicInteger();
 
-    private sealed interface Note {}
+    sealed interface Note {}
 
     private record Lines(List<String> all) implements Note {
         Lines {
@@ -32,7 +33,7 @@ class LiveStateTest {
         }
     }
 
-    private record Guarded(List<String> all) implements Note {
+    record Guarded(List<String> all) implements Note {
         @Override
         public List<String> all() {
             return List.copyOf(all);
@@ -122,6 +123,27 @@ class LiveStateTest {
         machine.apply("z");
 
         assertThat(encodings(snapshot)).isEqualTo(encodings(machine.state()));
+    }
+
+    @Test
+    void large_array_is_shared_until_a_command_has_changed_one_in_place() throws IOException {
+        byte[] large = new byte[5 << 20];
+        Machine machine = new Machine() {
+            @Override
+            protected State state() {
+                return new State(Map.of(), Optional.empty(), List.of(large), new AtomicLong(), List.of());
+            }
+        };
+        assertThat(encodings(machine.snapshot())).isEqualTo(encodings(machine.state()));
+        Snapshot shared = machine.snapshot();
+        large[7]++;
+        assertThatThrownBy(() -> encodings(shared)).hasMessageContaining("the next snapshot copies");
+
+        List<ByteBuffer> before = encodings(machine.state());
+        Snapshot copied = machine.snapshot();
+        large[7]++;
+
+        assertThat(encodings(copied)).isEqualTo(before);
     }
 
     private static List<ByteBuffer> encodings(State state) {

@@ -68,6 +68,15 @@ class ModulePathTest {
         assertThat(run(declaration(), PROGRAM)).contains("balance 5", "leader true");
     }
 
+    @Test
+    @Tag("packaging")
+    void public_records_need_only_an_exported_package() throws Exception {
+        assertThat(declaration()).contains("opens ");
+
+        assertThat(run(declaration().replace("opens ", "exports "), PROGRAM.replace("record ", "public record ")))
+                .contains("balance 5");
+    }
+
     private static String declaration() throws Exception {
         return Readme.read("raft-node/docs/reference/platforms.md")
                 .section("The module path")
