@@ -5,9 +5,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,16 +53,24 @@ record CollectionFormat(
             }
             return;
         }
+        if (element instanceof EntryFormat entries) {
+            entries.writeSorted(all, out);
+            return;
+        }
         List<byte[]> written = new ArrayList<>(all.size());
         for (Object one : all) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            element.write(required(one), new DataOutputStream(bytes));
-            written.add(bytes.toByteArray());
+            written.add(bytes(element, required(one)));
         }
         written.sort(Arrays::compareUnsigned);
         for (byte[] bytes : written) {
             out.write(bytes);
         }
+    }
+
+    private static byte[] bytes(ValueFormat format, Object value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        format.write(value, new DataOutputStream(bytes));
+        return bytes.toByteArray();
     }
 
     private static CollectionShape shape(Object value) {
@@ -151,6 +163,48 @@ record CollectionFormat(
             Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
             key.write(FormatResolver.require(pair.getKey(), "a key"), out);
             value.write(valueOf(pair), out);
+        }
+
+        /**
+         * Writes entries in the order of their bytes, without all values in the heap. The bytes of no key are the beginning of another one's,
+         * so only keys with equal bytes, such as two arrays, need their values for that.
+         */
+        void writeSorted(Collection<?> entries, DataOutputStream out) throws IOException {
+            List<?> all = entries instanceof CapturedCollection captured
+                    ? captured
+                    : entries.stream()
+                            .map(entry -> new AbstractMap.SimpleEntry<>((Map.Entry<?, ?>) entry))
+                            .toList();
+            // Each key ends with the position of its entry. An object for that pair would nearly double the heap.
+            byte[][] keys = new byte[all.size()][];
+            ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+            DataOutputStream data = new DataOutputStream(buffer);
+            for (int i = 0; i < keys.length; i++) {
+                buffer.reset();
+                key.write(FormatResolver.require(((Map.Entry<?, ?>) all.get(i)).getKey(), "a key"), data);
+                data.writeInt(i);
+                keys[i] = buffer.toByteArray();
+            }
+            Comparator<byte[]> byKey = (one, other) ->
+                    Arrays.compareUnsigned(one, 0, one.length - Integer.BYTES, other, 0, other.length - Integer.BYTES);
+            Arrays.sort(keys, byKey.thenComparing(one -> valueBytes(valueAt(all, one)), Arrays::compareUnsigned));
+            for (byte[] one : keys) {
+                out.write(one, 0, one.length - Integer.BYTES);
+                value.write(valueAt(all, one), out);
+            }
+        }
+
+        private static Object valueAt(List<?> entries, byte[] keyAndPosition) {
+            return valueOf((Map.Entry<?, ?>)
+                    entries.get(ByteBuffer.wrap(keyAndPosition).getInt(keyAndPosition.length - Integer.BYTES)));
+        }
+
+        private byte[] valueBytes(Object one) {
+            try {
+                return bytes(value, one);
+            } catch (IOException changed) {
+                throw new UncheckedIOException(changed);
+            }
         }
 
         private static Object valueOf(Map.Entry<?, ?> pair) {

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The types that programs declare without thinking of a codec. */
-@SuppressWarnings({"NonApiType", "ArrayRecordComponent"}) // These declarations are the subject.
+@SuppressWarnings({"NonApiType", "ArrayRecordComponent", "IdentityHashMapUsage"}) // These declarations are the subject.
 class DeclaredTypesTest {
     private record Classes(
             ArrayList<String> list,
@@ -82,6 +83,17 @@ class DeclaredTypesTest {
 
         assertThat(read).isEqualTo(value);
         assertThat(read.linked).containsExactly("z", "a");
+    }
+
+    @Test
+    void keys_with_equal_bytes_are_ordered_by_their_values() {
+        Codec<Map<byte[], Integer>> codec = new Base<Map<byte[], Integer>>() {}.commands();
+        Map<byte[], Integer> map = new IdentityHashMap<>();
+        for (int value = 20; value > 0; value--) {
+            map.put(new byte[1], value);
+        }
+
+        assertThat(List.copyOf(readBack(codec, map).values())).hasSize(20).isSorted();
     }
 
     @Test
