@@ -181,6 +181,8 @@ class DurableMachineTest {
         }
         DurableSum lost = new VersionedSum(true, 2);
         try (RaftNode a = start(lost)) {
+            // The survivor gets its copy before the leader has taken the snapshot that follows a rise.
+            a.group().engine().loop().call(replica -> replica.deferSnapshots(true));
             add(a, 10);
             // The entry of a rise is among those that the survivor lacks. No member may be down for it.
             a.change(ConfigurationChange.of(new ConfigurationChange.Remove(NodeId.of("B"))))
