@@ -1,17 +1,17 @@
 package io.raftlite.typed;
 
 import java.util.AbstractList;
+import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The {@linkplain ValueFormat#capture captured} elements of a collection or entries of a map, without an object for each entry. */
 final class CapturedCollection extends AbstractList<Object> {
     private final CollectionShape shape;
-    private final Object[] elements;
-    private final Object @Nullable [] values;
+    private final List<Object> elements;
+    private final List<Object> values;
 
-    /** @param values for a map, whose keys the elements are */
-    CapturedCollection(CollectionShape shape, Object[] elements, Object @Nullable [] values) {
+    /** @param values those of a map, whose keys the elements are; otherwise empty */
+    CapturedCollection(CollectionShape shape, List<Object> elements, List<Object> values) {
         this.shape = shape;
         this.elements = elements;
         this.values = values;
@@ -21,13 +21,21 @@ final class CapturedCollection extends AbstractList<Object> {
         return shape;
     }
 
+    List<Object> elements() {
+        return elements;
+    }
+
+    List<Object> values() {
+        return values;
+    }
+
     @Override
     public Object get(int index) {
-        return values == null ? elements[index] : Map.entry(elements[index], values[index]);
+        return values.isEmpty() ? elements.get(index) : Map.entry(elements.get(index), values.get(index));
     }
 
     @Override
     public int size() {
-        return elements.length;
+        return elements.size();
     }
 }

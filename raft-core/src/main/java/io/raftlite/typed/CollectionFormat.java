@@ -1,17 +1,12 @@
 package io.raftlite.typed;
 
 import io.raftlite.version.Schema;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,18 +54,12 @@ record CollectionFormat(
         }
         List<byte[]> written = new ArrayList<>(all.size());
         for (Object one : all) {
-            written.add(bytes(element, required(one)));
+            written.add(element.bytesOf(required(one)));
         }
         written.sort(Arrays::compareUnsigned);
         for (byte[] bytes : written) {
             out.write(bytes);
         }
-    }
-
-    private static byte[] bytes(ValueFormat format, Object value) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        format.write(value, new DataOutputStream(bytes));
-        return bytes.toByteArray();
     }
 
     private static CollectionShape shape(Object value) {
@@ -95,22 +84,27 @@ record CollectionFormat(
             return value;
         }
         Collection<?> all = elements(value);
-        Object[] captured = new Object[all.size()];
-        Object[] values = kind == Schema.Kind.MAP ? new Object[captured.length] : null;
-        int i = 0;
-        for (Object one : all) {
-            Object copy = element.capture(required(one), arrays);
-            if (values != null) {
-                values[i] = ((Map.Entry<?, ?>) copy).getValue();
-                copy = ((Map.Entry<?, ?>) copy).getKey();
+        if (element instanceof EntryFormat entries) {
+            List<Object> keys = standInsOf(entries.key(), all.size());
+            List<Object> values = standInsOf(entries.value(), all.size());
+            for (Object one : all) {
+                Map.Entry<?, ?> copy = entries.capture(one, arrays);
+                keys.add(copy.getKey());
+                values.add(copy.getValue());
             }
-            captured[i++] = copy;
+            return new CapturedCollection(shape(value), keys, values);
         }
-        CollectionShape shape = shape(value);
-        // Up to two elements, List.of needs no array.
-        return shape == CollectionShape.SEQUENCE && captured.length <= 2
-                ? List.of(captured)
-                : new CapturedCollection(shape, captured, values);
+        List<Object> captured = standInsOf(element, all.size());
+        for (Object one : all) {
+            captured.add(element.capture(required(one), arrays));
+        }
+        return new CapturedCollection(shape(value), captured, List.of());
+    }
+
+    private static List<Object> standInsOf(ValueFormat format, int count) {
+        return format.isImmutable() || count < PackedStandIns.MIN_SIZE
+                ? new ArrayList<>(count)
+                : new PackedStandIns(count);
     }
 
     @Override
@@ -155,90 +149,5 @@ record CollectionFormat(
     @Override
     public String toString() {
         return name;
-    }
-
-    record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
-        @Override
-        public void write(Object entry, DataOutputStream out) throws IOException {
-            Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
-            key.write(FormatResolver.require(pair.getKey(), "a key"), out);
-            value.write(valueOf(pair), out);
-        }
-
-        /**
-         * Writes entries in the order of their bytes, without all values in the heap. The bytes of no key are the beginning of another one's,
-         * so only keys with equal bytes, such as two arrays, need their values for that.
-         */
-        void writeSorted(Collection<?> entries, DataOutputStream out) throws IOException {
-            List<?> all = entries instanceof CapturedCollection captured
-                    ? captured
-                    : entries.stream()
-                            .map(entry -> new AbstractMap.SimpleEntry<>((Map.Entry<?, ?>) entry))
-                            .toList();
-            // Each key ends with the position of its entry. An object for that pair would nearly double the heap.
-            byte[][] keys = new byte[all.size()][];
-            ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-            DataOutputStream data = new DataOutputStream(buffer);
-            for (int i = 0; i < keys.length; i++) {
-                buffer.reset();
-                key.write(FormatResolver.require(((Map.Entry<?, ?>) all.get(i)).getKey(), "a key"), data);
-                data.writeInt(i);
-                keys[i] = buffer.toByteArray();
-            }
-            Comparator<byte[]> byKey = (one, other) ->
-                    Arrays.compareUnsigned(one, 0, one.length - Integer.BYTES, other, 0, other.length - Integer.BYTES);
-            Arrays.sort(keys, byKey.thenComparing(one -> valueBytes(valueAt(all, one)), Arrays::compareUnsigned));
-            for (byte[] one : keys) {
-                out.write(one, 0, one.length - Integer.BYTES);
-                value.write(valueAt(all, one), out);
-            }
-        }
-
-        private static Object valueAt(List<?> entries, byte[] keyAndPosition) {
-            return valueOf((Map.Entry<?, ?>)
-                    entries.get(ByteBuffer.wrap(keyAndPosition).getInt(keyAndPosition.length - Integer.BYTES)));
-        }
-
-        private byte[] valueBytes(Object one) {
-            try {
-                return bytes(value, one);
-            } catch (IOException changed) {
-                throw new UncheckedIOException(changed);
-            }
-        }
-
-        private static Object valueOf(Map.Entry<?, ?> pair) {
-            Object found = pair.getValue();
-            return found != null ? found : FormatResolver.require(found, "the value of " + pair.getKey());
-        }
-
-        @Override
-        public boolean isImmutable() {
-            return key.isImmutable() && value.isImmutable();
-        }
-
-        @Override
-        public Object capture(Object entry, ByteArrayCapture arrays) {
-            Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
-            return Map.entry(
-                    key.capture(FormatResolver.require(pair.getKey(), "a key"), arrays),
-                    value.capture(valueOf(pair), arrays));
-        }
-
-        @Override
-        public Object read(DataInputStream in) throws IOException {
-            return Map.entry(key.read(in), value.read(in));
-        }
-
-        @Override
-        public int versionNeededBy(Object entry) {
-            Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
-            return Math.max(key.versionNeededBy(pair.getKey()), value.versionNeededBy(pair.getValue()));
-        }
-
-        @Override
-        public Schema schema() {
-            return Schema.of(Schema.Kind.ENTRY, "", key.schema(), value.schema());
-        }
     }
 }

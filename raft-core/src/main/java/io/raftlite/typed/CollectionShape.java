@@ -3,6 +3,7 @@ package io.raftlite.typed;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -32,6 +33,9 @@ enum CollectionShape {
     }
 
     static CollectionShape of(Object collection) {
+        if (collection instanceof List) {
+            return SEQUENCE;
+        }
         if (isSorted(collection)) {
             return CollectionOrder.comparator(collection) == null ? NATURAL : BY_COMPARATOR;
         }

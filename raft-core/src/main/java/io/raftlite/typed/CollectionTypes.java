@@ -131,7 +131,7 @@ final class CollectionTypes {
                 : new CollectionFormat(
                         Schema.Kind.MAP,
                         name,
-                        new CollectionFormat.EntryFormat(arguments.get(0), arguments.get(1)),
+                        new EntryFormat(arguments.get(0), arguments.get(1)),
                         keepsOrder,
                         all -> asDeclared(order.map(all)));
     }

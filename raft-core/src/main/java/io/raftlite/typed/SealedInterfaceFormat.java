@@ -14,8 +14,6 @@ import java.util.TreeMap;
 
 /** Encodes a value of a sealed interface: the simple name of its record, then that record. */
 final class SealedInterfaceFormat implements ValueFormat {
-    private record Captured(String name, Object content) {}
-
     private final Class<?> type;
     private final boolean isImmutable;
     private final Map<String, ValueFormat> records = new TreeMap<>();
@@ -45,13 +43,12 @@ final class SealedInterfaceFormat implements ValueFormat {
 
     @Override
     public void write(Object value, DataOutputStream out) throws IOException {
-        String name = value instanceof Captured captured
-                ? captured.name
+        String name = value instanceof Object[] captured
+                ? (String) captured[0]
                 : value.getClass().getSimpleName();
         ScalarFormat.writeText(out, name);
         // The compiler knows all records of a sealed interface.
-        requireNonNull(records.get(name), name)
-                .write(value instanceof Captured captured ? captured.content : value, out);
+        requireNonNull(records.get(name), name).write(value instanceof Object[] captured ? captured[1] : value, out);
     }
 
     @Override
@@ -76,11 +73,12 @@ final class SealedInterfaceFormat implements ValueFormat {
         return isImmutable;
     }
 
+    /** The stand-in is an array of the name and the record's stand-in, which {@link PackedStandIns} can flatten. */
     @Override
     public Object capture(Object value, ByteArrayCapture arrays) {
         String name = value.getClass().getSimpleName();
         Object content = requireNonNull(records.get(name), name).capture(value, arrays);
-        return content == value ? value : new Captured(name, content);
+        return content == value ? value : new Object[] {name, content};
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftlite.typed;
 
 import io.raftlite.version.Schema;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,6 +16,12 @@ interface ValueFormat {
      * @throws IllegalArgumentException if it is null
      */
     void write(Object value, DataOutputStream out) throws IOException;
+
+    default byte[] bytesOf(Object value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        write(value, new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
 
     /**
      * Reads a value.

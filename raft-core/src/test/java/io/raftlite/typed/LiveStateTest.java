@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,6 +92,33 @@ class LiveStateTest {
 
             assertThat(encodings(snapshot)).isEqualTo(before);
         }
+    }
+
+    record Row(long number, Note note, Map<String, List<Long>> byName, Optional<Set<String>> tags) {}
+
+    record Rows(Map<List<Integer>, Row> byKey, List<Row> all) {}
+
+    @Test
+    void large_collections_of_small_and_large_ones_have_the_bytes_of_the_captured_moment() throws IOException {
+        Rows rows = new Rows(new HashMap<>(), new ArrayList<>());
+        for (int i = 0; i < 600; i++) {
+            Map<String, List<Long>> byName = i % 2 == 0 ? new HashMap<>() : new LinkedHashMap<>();
+            for (long size = i % 40; size > 0; size--) {
+                byName.put("name" + size, new ArrayList<>(List.of(size)));
+            }
+            Row row = new Row(i, new Lines(new ArrayList<>(byName.keySet())), byName, Optional.of(byName.keySet()));
+            rows.byKey.put(new ArrayList<>(List.of(i)), row);
+            rows.all.add(row);
+        }
+        Codec<Rows> codec = Codec.of(Rows.class).forSnapshots();
+        ByteBuffer before = codec.encode(rows);
+
+        Object captured = codec.capture(rows);
+        rows.all.forEach(row -> row.byName.clear());
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        codec.write(captured, bytes);
+
+        assertThat(ByteBuffer.wrap(bytes.toByteArray())).isEqualTo(before);
     }
 
     @Test
