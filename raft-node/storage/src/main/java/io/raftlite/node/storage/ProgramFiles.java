@@ -50,7 +50,7 @@ public final class ProgramFiles implements ProgramStore {
     /** Returns the records of a directory that is not open, for reading; empty if it was never used. */
     public static Optional<ProgramStore> in(Path directory) {
         return Files.exists(directory.resolve(IdentityFile.NAME))
-                ? Optional.of(new ProgramFiles(directory, new FileDisk(directory)))
+                ? Optional.of(new ProgramFiles(directory, new DryRunDisk(new FileDisk(directory), List.of())))
                 : Optional.empty();
     }
 
