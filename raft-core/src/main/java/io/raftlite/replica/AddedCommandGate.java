@@ -19,7 +19,7 @@ final class AddedCommandGate {
     private final VersionGate versions;
     private AddedCommands added = AddedCommands.NONE;
 
-    /** The highest version whose command has passed. The log has that command, so later refusals would protect no member. */
+    /** The highest version whose command has passed. The log may have that command, so a member that was down must upgrade anyway. */
     private int passed;
 
     private boolean isAsking;

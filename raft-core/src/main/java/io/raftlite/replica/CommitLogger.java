@@ -5,6 +5,7 @@ import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
+import io.raftlite.version.ValueFormatter;
 import io.raftlite.version.VersionEntry;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -35,7 +36,6 @@ final class CommitLogger {
     private static final Marker MARKER = MarkerFactory.getMarker("COMMIT");
     private static final Marker TEXT = MarkerFactory.getMarker("COMMAND_TEXT");
     private static final int MAX_TEXT = 80;
-    private static final int MAX_DESCRIPTION = 200;
     /** Zero-width characters and bidirectional marks, which are escaped in the log. */
     private static final String INVISIBLE =
             "\u00ad\u061c\u200b\u200c\u200d\u200e\u200f\u2028\u2029\u202a\u202b\u202c\u202d"
@@ -186,7 +186,9 @@ final class CommitLogger {
     private static Optional<String> description(StateMachine machine, ByteBuffer command) {
         try {
             return machine.describeForLog(command.slice().asReadOnlyBuffer())
-                    .map(text -> text.length() <= MAX_DESCRIPTION ? onOneLine(text) : cut(text, MAX_DESCRIPTION));
+                    .map(text -> text.length() <= ValueFormatter.MAX_LOGGED_CHARS
+                            ? onOneLine(text)
+                            : cut(text, ValueFormatter.MAX_LOGGED_CHARS));
         } catch (RuntimeException | Error failure) {
             // A log line must not halt the member, nor show what the machine may have wanted to leave out.
             Applier.throwIfFatal(failure);

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the state in a snapshot
  */
 public abstract class TypedMachine<C, R, S> implements StateMachine {
-    private static final int MAX_DESCRIPTION_CHARS = 200;
 
     private final Codec<C> commands;
     private final Schema commandSchema;
@@ -192,16 +191,13 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
      * @throws IllegalArgumentException if the machine is a proxy, or has a {@link Since} that it does not declare
      */
     public static Schema schemaOf(TypedMachine<?, ?, ?> machine) {
-        return new Schema(
-                Schema.Kind.CHOICE,
-                "",
-                List.of(
-                        machine.part("the command", machine.commands()),
-                        machine.part("the result", machine.results),
-                        machine.part("the state", machine.canonicalStates)));
+        return Schema.ofMachine(
+                machine.checkedSchema(machine.commands()),
+                machine.checkedSchema(machine.results),
+                machine.checkedSchema(machine.canonicalStates));
     }
 
-    private Schema.Part part(String name, Codec<?> codec) {
+    private Schema checkedSchema(Codec<?> codec) {
         int since = codec.newest().version();
         Optional<Versions> declared = declaredVersions();
         if (since > declared.map(Versions::latest).orElse(0)) {
@@ -212,7 +208,7 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
                     + ": let declaredVersions() return Optional.of(new Versions("
                     + declared.map(Versions::existing).orElse(1) + ", " + since + "))");
         }
-        return new Schema.Part(name, codec.schema());
+        return codec.schema();
     }
 
     /** Returns the highest {@link Since} in a command. It decodes the command only if its type has such an annotation. */
@@ -239,7 +235,7 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     /** Returns the names and values of a command's components. Override it to leave out secrets. */
     @Override
     public Optional<String> describeForLog(ByteBuffer command) {
-        return ValueFormatter.format(commandSchema, command, MAX_DESCRIPTION_CHARS);
+        return ValueFormatter.format(commandSchema, command, ValueFormatter.MAX_LOGGED_CHARS);
     }
 
     @Override

@@ -33,7 +33,7 @@ public record AddedCommands(List<Command> commands) {
     }
 
     private static List<String> names(Schema machine) {
-        Schema type = machine.typeOf("the command");
+        Schema type = machine.commandType();
         return type.kind() == Schema.Kind.CHOICE ? type.partNames() : List.of();
     }
 

@@ -278,7 +278,7 @@ public final class ProgramGuard implements ApplyObserver {
     }
 
     private Schema stateType() {
-        return program.schema().typeOf("the state");
+        return program.schema().stateType();
     }
 
     /** A state that cannot be written stops neither a start nor a shutdown. Writing changes nothing, even if the heap is too small. */

@@ -20,6 +20,8 @@ public record Schema(Kind kind, String name, List<Part> parts) {
     /** The schema of a machine on bytes, which agrees with every other one. */
     public static final Schema NONE = new Schema(Kind.CHOICE, "", List.of());
 
+    private static final String COMMAND = "the command";
+    private static final String STATE = "the state";
     private static final Set<String> BIG_NUMBERS = Set.of("BigInteger", "BigDecimal");
 
     /** How a type is encoded. The names are stored. */
@@ -50,6 +52,23 @@ public record Schema(Kind kind, String name, List<Part> parts) {
                 kind,
                 name,
                 List.of(elements).stream().map(type -> new Part("", type)).toList());
+    }
+
+    /** Returns the schema of a typed machine. */
+    public static Schema ofMachine(Schema command, Schema result, Schema state) {
+        return new Schema(
+                Kind.CHOICE,
+                "",
+                List.of(new Part(COMMAND, command), new Part("the result", result), new Part(STATE, state)));
+    }
+
+    /** Returns the type of a machine's commands; {@link #NONE} for a machine on bytes. */
+    public Schema commandType() {
+        return typeOf(COMMAND);
+    }
+
+    Schema stateType() {
+        return typeOf(STATE);
     }
 
     /** Returns a sentence for each place where this schema would misread what was written with the other one. */
@@ -117,7 +136,7 @@ public record Schema(Kind kind, String name, List<Part> parts) {
     }
 
     /** Returns the type of a part; {@link #NONE} if there is no such part. */
-    Schema typeOf(String part) {
+    private Schema typeOf(String part) {
         int position = partNames().indexOf(part);
         return position < 0 ? NONE : parts.get(position).type;
     }

@@ -11,6 +11,9 @@ import java.util.Optional;
  * runs none of its code. The limit of the text also limits the work.
  */
 public final class ValueFormatter {
+    /** The longest description of a command in a line of the log output. */
+    public static final int MAX_LOGGED_CHARS = 200;
+
     private static final int CODEC_FORMAT = 1;
 
     private final ByteBuffer in;

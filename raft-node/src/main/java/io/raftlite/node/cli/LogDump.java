@@ -29,9 +29,6 @@ final class LogDump {
     private static final int MAX_DESCRIPTION_CHARS = 10_000;
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
-    /** The stored name of the commands in the schema of a typed machine. */
-    private static final String COMMAND_PART = "the command";
-
     private final Optional<Schema> commandSchema;
     private final boolean json;
 
@@ -46,11 +43,10 @@ final class LogDump {
             return Optional.empty();
         }
         try {
-            return store.get().program().stream()
-                    .flatMap(program -> program.schema().parts().stream())
-                    .filter(part -> part.name().equals(COMMAND_PART))
-                    .map(Schema.Part::type)
-                    .findFirst();
+            return store.get()
+                    .program()
+                    .map(program -> program.schema().commandType())
+                    .filter(type -> !type.equals(Schema.NONE));
         } catch (IOException | IllegalArgumentException unreadable) {
             // The entries matter most when a directory is damaged, and their bytes need no schema.
             return Optional.empty();
