@@ -5,7 +5,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,7 @@ final class Callbacks implements Executor {
     private static final int CHECKS_BEFORE_WARNING = 100;
 
     /** How long a stop waits for the scheduler to begin the last callbacks. */
-    private static final int HANDOVER_MILLIS = 100;
+    static final int HANDOVER_MILLIS = 100;
 
     private final String name;
     private final ScheduledLoop loop;
@@ -205,9 +204,7 @@ final class Callbacks implements Executor {
     void handOver() {
         isStopping = true;
         completeWithoutCallbacks();
-        for (int millis = 0; millis < HANDOVER_MILLIS && needsThread() && loop.mayWait(); millis++) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        loop.waitWhile(this::needsThread, HANDOVER_MILLIS);
         synchronized (this) {
             if (!needsThread()) {
                 return;

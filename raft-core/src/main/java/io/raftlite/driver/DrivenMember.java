@@ -223,12 +223,24 @@ final class DrivenMember extends ScheduledLoop {
         close(name, parts.transport);
         background.clear();
         background.detach();
+        long deadlineNanos = clock().nanoTime() + STOP_TIMEOUT.toNanos();
+        if (failure == null && parts.assembly.guard().digestsState()) {
+            awaitDigest(parts.assembly, deadlineNanos);
+        }
         applier.detach();
         applier.execute(() -> background.execute(() -> idle.complete(null)));
         if (!idle.isDone()) {
-            awaitIdle(clock().nanoTime() + STOP_TIMEOUT.toNanos());
+            awaitIdle(deadlineNanos);
             callbacks.handOver();
         }
+    }
+
+    /** Leaves the digest to a free thread of the scheduler, because it may hang. Waits for it, because a shutdown would interrupt it. */
+    private void awaitDigest(MemberAssembly assembly, long deadlineNanos) {
+        waitWhile(() -> !assembly.hasBegunDigest(), Callbacks.HANDOVER_MILLIS);
+        waitWhile(
+                () -> assembly.hasBegunDigest() && applier.isRunning() && clock().nanoTime() < deadlineNanos,
+                STOP_TIMEOUT.toMillis());
     }
 
     /** Polls, because one long timer would keep a pool from terminating. */

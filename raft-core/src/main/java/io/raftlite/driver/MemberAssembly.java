@@ -66,6 +66,7 @@ public final class MemberAssembly {
     private final ProgramGuard guard;
 
     private volatile Optional<String> snapshotFailure = Optional.empty();
+    private volatile boolean hasBegunDigest;
 
     /** Assembles the member. It runs from {@link #start} on. */
     public MemberAssembly(Parts parts, Threads threads) {
@@ -190,8 +191,15 @@ public final class MemberAssembly {
     /** Called after a graceful stop of the replica. The owner's limited wait for the state machine includes this last task. */
     void stopped() {
         if (guard.digestsState()) {
-            applier.execute(guard::digestFinalState);
+            applier.execute(() -> {
+                hasBegunDigest = true;
+                guard.digestFinalState();
+            });
         }
+    }
+
+    boolean hasBegunDigest() {
+        return hasBegunDigest;
     }
 
     /** Returns {@link Replica#snapshotFailure} after the last step. */

@@ -369,7 +369,8 @@ public final class ReplicaDriver {
     /**
      * Stops the member, which fails its open requests, and returns {@link #stopped}. The scheduler may be shut down as soon as this
      * returns. So unless a step or the state machine is running, this thread closes the transport and the storage. It runs the last
-     * callbacks only if the scheduler has no free thread for them.
+     * callbacks, and reads the state of a {@link TypedMachine} for its digest, only if the scheduler has no free thread for that.
+     * Otherwise it waits five seconds at most for the digest.
      */
     public CompletableFuture<Void> stop() {
         loop.stop();

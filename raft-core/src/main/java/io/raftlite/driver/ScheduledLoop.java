@@ -4,6 +4,8 @@ import io.raftlite.Clock;
 import io.raftlite.RaftException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,13 @@ abstract class ScheduledLoop extends ReplicaLoop {
 
     boolean mayWait() {
         return scheduler.mayWait();
+    }
+
+    /** Blocks this thread for about {@code maxMillis} at most, and not at all on a simulated scheduler. */
+    void waitWhile(BooleanSupplier condition, long maxMillis) {
+        for (long millis = 0; millis < maxMillis && condition.getAsBoolean() && mayWait(); millis++) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
     }
 
     void beforeWait() {

@@ -47,6 +47,10 @@ final class SerialTasks implements Executor {
         run();
     }
 
+    synchronized boolean isRunning() {
+        return isRunning;
+    }
+
     /** Forgets the tasks that have not begun. */
     synchronized void clear() {
         waiting.clear();

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ class DriverThreadsTest {
         private final CompletableFuture<Void> gate = new CompletableFuture<>();
         private final AtomicInteger calls = new AtomicInteger();
         private long total;
+        private volatile Runnable inState = () -> {};
 
         @Override
         protected Long apply(Long amount) {
@@ -55,6 +57,7 @@ class DriverThreadsTest {
 
         @Override
         protected Long state() {
+            inState.run();
             return total;
         }
 
@@ -325,5 +328,23 @@ class DriverThreadsTest {
                     .hasMessageContaining("correct the")
                     .hasMessageNotContaining("--");
         }
+    }
+
+    @Test
+    void a_stop_ends_although_the_state_for_its_digest_never_comes() throws Exception {
+        AtomicLong skippedNanos = new AtomicLong();
+        ReplicaDriver member = leader(
+                builder("A").storage(DiskStorage.in(directory)).clock(() -> System.nanoTime() + skippedNanos.get()),
+                scheduler());
+        sum.inState = () -> {
+            skippedNanos.set(MINUTES.toNanos(1));
+            released.join();
+        };
+
+        CompletableFuture<Void> stopped =
+                CompletableFuture.supplyAsync(member::stop, pool).thenCompose(stop -> stop);
+
+        assertThat(stopped).succeedsWithin(RunningProcess.LIMIT);
+        assertThat(skippedNanos).hasPositiveValue();
     }
 }
