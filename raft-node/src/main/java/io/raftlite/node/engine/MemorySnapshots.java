@@ -2,6 +2,7 @@ package io.raftlite.node.engine;
 
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.node.storage.ReceivedSnapshot;
 import io.raftlite.replica.MemoryStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,8 +87,8 @@ public final class MemorySnapshots implements SnapshotStore {
         }
 
         @Override
-        public void finish() {
-            storage.put(snapshot, ByteBuffer.wrap(bytes.readByteArray()));
+        public void finish() throws IOException {
+            storage.put(snapshot, ReceivedSnapshot.contentOf(ByteBuffer.wrap(bytes.readByteArray())));
         }
 
         @Override

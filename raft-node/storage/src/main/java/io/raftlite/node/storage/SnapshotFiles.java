@@ -432,6 +432,10 @@ public final class SnapshotFiles {
         public void finish() throws IOException {
             try (file) {
                 file.fsync();
+                if (!SnapshotFormat.isFile(file.read(0, Math.min(position, Long.BYTES)))) {
+                    throw new StorageException("the received snapshot is damaged, or its sender runs in memory;"
+                            + " a member on disk needs a leader on disk, so transfer the leadership to one");
+                }
                 SnapshotMeta found = verify(files.disk, name);
                 if (!withoutLogId(found).equals(withoutLogId(snapshot))) {
                     throw new StorageException("the received snapshot is of " + found.last() + " and not of "

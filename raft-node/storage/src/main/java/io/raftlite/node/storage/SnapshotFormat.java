@@ -54,6 +54,10 @@ final class SnapshotFormat {
                 : Optional.empty();
     }
 
+    static boolean isFile(ByteBuffer bytes) {
+        return bytes.remaining() >= Long.BYTES && bytes.getLong(bytes.position()) == MAGIC;
+    }
+
     /** The header of a file. */
     record Header(SnapshotMeta snapshot, String tag, int sizeBytes) {}
 

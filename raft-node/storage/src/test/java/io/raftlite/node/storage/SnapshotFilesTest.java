@@ -72,6 +72,15 @@ class SnapshotFilesTest {
         assertThat(files.lacksSpace(5 << 20)).isFalse();
     }
 
+    @Test
+    void the_snapshot_of_a_leader_in_memory_is_refused_with_advice() throws IOException {
+        SnapshotFiles.Incoming incoming = files.incoming(meta(3));
+        incoming.write(ByteBuffer.wrap(new byte[] {1, 0, 0}));
+
+        assertThatThrownBy(incoming::finish).hasMessageContaining("needs a leader on disk");
+        assertThat(disk.list()).isEmpty();
+    }
+
     /** As many state machines do; in memory, and so in a simulation, that has always worked. */
     @Test
     void a_reader_that_relies_on_available_gets_the_whole_snapshot() throws IOException {
