@@ -342,7 +342,7 @@ class DriverThreadsTest {
         };
 
         CompletableFuture<Void> stopped =
-                CompletableFuture.supplyAsync(member::stop, pool).thenCompose(stop -> stop);
+                CompletableFuture.runAsync(() -> member.stop().join(), pool);
 
         assertThat(stopped).succeedsWithin(RunningProcess.LIMIT);
         assertThat(skippedNanos).hasPositiveValue();
