@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.kv.LeaseCommand;
-import io.raftlite.node.kv.StoreTransaction;
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.store.SimulatedStore;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Step;
 import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.raftlite.sim;
 
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
-import io.raftlite.node.kv.StoreTransaction;
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Step;
-import io.raftlite.node.kv.StoreTransactionResult;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;

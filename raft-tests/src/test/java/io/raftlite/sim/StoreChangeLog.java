@@ -1,10 +1,10 @@
 package io.raftlite.sim;
 
 import io.raftlite.node.kv.Reply;
-import io.raftlite.node.kv.StoreTransactionResult;
 import io.raftlite.node.kv.TreeSizes;
 import io.raftlite.node.store.SimulatedStore;
 import io.raftlite.node.store.SimulatedStore.Change;
+import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

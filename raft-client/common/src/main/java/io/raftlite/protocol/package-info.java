@@ -6,7 +6,8 @@
  * the name of a released field, so it must not change.
  *
  * <p>{@link io.raftlite.protocol.CommandFrames} is the format of a batch, and {@link io.raftlite.protocol.StreamFrames} that of
- * a connection for batches. {@link io.raftlite.protocol.SessionWindow} numbers the commands of a session.
+ * a connection for batches. {@link io.raftlite.protocol.SessionWindow} numbers the commands of a session. {@link
+ * io.raftlite.protocol.StoreTransaction} has the same bytes in a batch as in the log, so they must not change either.
  *
  * <p>Internal: it may change with every version.
  */

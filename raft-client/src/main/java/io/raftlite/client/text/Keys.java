@@ -1,12 +1,14 @@
 package io.raftlite.client.text;
 
+import io.raftlite.protocol.StoreTransaction;
+
 /** The syntax of keys. */
 public final class Keys {
     private Keys() {}
 
     /** Returns whether a key is one word without {@code =}, as text commands and release 1.5 need it. */
     public static boolean isPlain(String text) {
-        return isWord(text) && text.indexOf('=') < 0;
+        return StoreTransaction.isTextCommandKey(text);
     }
 
     /** Returns whether a text is one word. */

@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -94,7 +96,7 @@ public final class Command {
 
     /** Returns whether text commands take a key: it is one word without {@code =}. */
     static boolean isKey(String key) {
-        return !key.isEmpty() && key.indexOf('=') < 0 && skip(key, 0, false) == key.length();
+        return StoreTransaction.isTextCommandKey(key);
     }
 
     /**

@@ -1,7 +1,8 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Test;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Test;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

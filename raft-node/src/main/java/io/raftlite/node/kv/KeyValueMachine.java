@@ -1,7 +1,9 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.BinaryFields;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.StoreBackup.Header;
+import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
@@ -174,8 +176,7 @@ public final class KeyValueMachine implements StateMachine {
             return isQuery ? ByteBuffer.allocate(0) : command;
         }
         return switch (CommandKind.of(command)) {
-            case TRANSACTION, EXTENDED_TRANSACTION ->
-                StoreTransaction.decode(command).identity();
+            case TRANSACTION, EXTENDED_TRANSACTION -> EquivalentCommands.identity(StoreTransaction.decode(command));
             case OPEN_LEASE -> {
                 ByteBuffer fields = LeaseCommand.fields(command);
                 fields.getLong();
@@ -197,7 +198,7 @@ public final class KeyValueMachine implements StateMachine {
         }
         ByteBuffer complete = command;
         if (CommandKind.isTransaction(command)) {
-            complete = StoreTransaction.decode(command).withoutEntityTags();
+            complete = EquivalentCommands.withoutEntityTags(StoreTransaction.decode(command));
         } else if (CommandKind.hasKind(command)) {
             complete = identity(command);
         }

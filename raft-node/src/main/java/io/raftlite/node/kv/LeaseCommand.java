@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.BinaryFields;
+import io.raftlite.protocol.StoreTransaction;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -19,11 +21,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class LeaseCommand {
-    /** The shortest TTL: enough for a client to renew a lease during a change of leader. */
-    public static final long MIN_TTL_MILLIS = 1_000;
-
-    /** The longest TTL, a year. */
-    public static final long MAX_TTL_MILLIS = 365L * 24 * 3_600 * 1_000;
 
     /** The maximum number of leases in one renewal. */
     public static final int MAX_RENEWED = 10_000;
@@ -64,18 +61,6 @@ public final class LeaseCommand {
         return BinaryFields.of(CommandKind.END_LEASE.code(), out -> out.writeLong(lease));
     }
 
-    /**
-     * Validates a TTL, and returns it.
-     *
-     * @throws IllegalArgumentException unless it is in the allowed range
-     */
-    public static long requireTimeToLive(long millis) {
-        if (millis < MIN_TTL_MILLIS || millis > MAX_TTL_MILLIS) {
-            throw new IllegalArgumentException("a time to live is between 1s and 365d, not " + millis + "ms");
-        }
-        return millis;
-    }
-
     /** @throws IllegalArgumentException if the command can never be applied */
     static void validate(ByteBuffer command) {
         ByteBuffer in = fields(command);
@@ -83,7 +68,7 @@ public final class LeaseCommand {
             switch (CommandKind.of(command)) {
                 case OPEN_LEASE -> {
                     requireId(in.getLong());
-                    requireTimeToLive(in.getLong());
+                    StoreTransaction.requireTimeToLive(in.getLong());
                 }
                 case RENEW_LEASES -> readIds(in);
                 default -> requireId(in.getLong());

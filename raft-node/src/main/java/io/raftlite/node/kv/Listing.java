@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.BinaryFields;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.BinaryFields;
 import io.raftlite.protocol.StoreBackup;
 import io.raftlite.protocol.StoreBackup.Header;
 import java.io.ByteArrayInputStream;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class Load {
-    static final int MAGIC = 0xFF4C4F41;
+    static final int MAGIC = BinaryFields.MAGIC;
     private static final byte BEGIN = 1;
     private static final byte BATCH = 2;
     private static final byte END = 3;

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.BinaryFields;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
 import java.nio.ByteBuffer;

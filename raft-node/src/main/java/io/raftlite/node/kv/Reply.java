@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreTransactionResult;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

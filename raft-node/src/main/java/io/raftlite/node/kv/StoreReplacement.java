@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.BinaryFields;
 import io.raftlite.protocol.StoreBackup;
 import io.raftlite.protocol.StoreBackup.Header;
 import java.io.BufferedOutputStream;

@@ -1,11 +1,13 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Condition;
-import io.raftlite.node.kv.StoreTransaction.Step;
-import io.raftlite.node.kv.StoreTransactionResult.Item;
-import io.raftlite.node.kv.StoreTransactionResult.Outcome;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransactionResult;
+import io.raftlite.protocol.StoreTransactionResult.Item;
+import io.raftlite.protocol.StoreTransactionResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

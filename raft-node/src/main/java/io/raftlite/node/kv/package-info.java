@@ -16,4 +16,5 @@
 @NullMarked
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreTransaction;
 import org.jspecify.annotations.NullMarked;

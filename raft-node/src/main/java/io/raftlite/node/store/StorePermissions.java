@@ -3,7 +3,7 @@ package io.raftlite.node.store;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.kv.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -17,11 +17,12 @@ import io.raftlite.node.http.Requester;
 import io.raftlite.node.http.WriteLog;
 import io.raftlite.node.kv.Command;
 import io.raftlite.node.kv.CommandKind;
+import io.raftlite.node.kv.EquivalentCommands;
 import io.raftlite.node.kv.Reply;
-import io.raftlite.node.kv.StoreTransaction;
-import io.raftlite.node.kv.StoreTransaction.Condition;
-import io.raftlite.node.kv.StoreTransaction.Step;
-import io.raftlite.node.kv.StoreTransactionResult;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
@@ -99,7 +100,7 @@ final class StoreWrites {
      */
     CompletableFuture<ApiResponse> change(
             ApiRequest request, List<Condition> conditions, Step step, Function<Applied, ApiResponse> response) {
-        ByteBuffer command = step.command();
+        ByteBuffer command = EquivalentCommands.of(step);
         Function<Applied, CompletableFuture<ApiResponse>> asReply =
                 applied -> completedFuture(response.apply(fitting(asCommand(applied, step))));
         if (conditions.isEmpty()) {

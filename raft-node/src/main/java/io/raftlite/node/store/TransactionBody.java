@@ -2,12 +2,11 @@ package io.raftlite.node.store;
 
 import io.raftlite.common.Durations;
 import io.raftlite.node.http.JsonBody;
-import io.raftlite.node.kv.LeaseCommand;
-import io.raftlite.node.kv.StoreTransaction;
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Condition;
-import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +136,7 @@ final class TransactionBody {
 
     /** @throws IllegalArgumentException if the TTL is invalid; so is 0, which would mean that the key never expires */
     static long timeToLive(String text) {
-        return LeaseCommand.requireTimeToLive(Durations.parse("ttl", text).toMillis());
+        return StoreTransaction.requireTimeToLive(Durations.parse("ttl", text).toMillis());
     }
 
     /**

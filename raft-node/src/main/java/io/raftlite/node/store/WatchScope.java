@@ -4,7 +4,7 @@ import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.kv.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction;
 
 /**
  * What a client watches.

@@ -2,10 +2,12 @@ package io.raftlite.node.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Condition;
-import io.raftlite.node.kv.StoreTransaction.Step;
+import io.raftlite.protocol.BinaryFields;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;

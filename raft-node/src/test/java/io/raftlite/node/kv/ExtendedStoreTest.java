@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Condition;
-import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransactionResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,14 +53,14 @@ class ExtendedStoreTest {
         Content replacement = Content.of("\ufffd \u00fc".getBytes(UTF_8));
         Step delete = Step.delete("k");
 
-        assertThat(set("k", replacement).command())
+        assertThat(EquivalentCommands.of(set("k", replacement)))
                 .isEqualTo(Command.set("k", "\ufffd \u00fc").encoded());
         assertThat(CommandKind.versionNeededBy(encoded(set("k", replacement), Step.get("k"), delete)))
                 .isLessThan(4);
         assertThat(List.of(
-                        set("k", BINARY).command(),
-                        Step.set("a b", "").command(),
-                        Step.delete("a=b").command(),
+                        EquivalentCommands.of(set("k", BINARY)),
+                        EquivalentCommands.of(Step.set("a b", "")),
+                        EquivalentCommands.of(Step.delete("a=b")),
                         encoded(Step.of(Action.DELETE_PREFIX, "k")),
                         encoded(Step.of(Action.GET_BYTES, "k")),
                         new StoreTransaction(List.of(Condition.ofValue("k", BINARY)), List.of(delete)).encoded(),

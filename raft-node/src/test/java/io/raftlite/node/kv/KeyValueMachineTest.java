@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.kv.Reply.Outcome;
+import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Versions;
 import java.io.ByteArrayInputStream;
@@ -101,8 +102,7 @@ class KeyValueMachineTest {
     void the_snapshot_after_each_kind_of_command_can_be_read(CommandKind kind) throws IOException {
         ByteBuffer command =
                 switch (kind) {
-                    case EXTENDED_TRANSACTION ->
-                        StoreTransaction.Step.set("a b", "1").command();
+                    case EXTENDED_TRANSACTION -> EquivalentCommands.of(StoreTransaction.Step.set("a b", "1"));
                     case TRANSACTION -> new StoreTransaction(List.of(), List.of()).encoded();
                     case OPEN_LEASE -> LeaseCommand.open(7, 60_000);
                     case RENEW_LEASES -> LeaseCommand.renew(List.of(7L));

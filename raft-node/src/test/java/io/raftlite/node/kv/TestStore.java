@@ -1,6 +1,8 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.replica.Snapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

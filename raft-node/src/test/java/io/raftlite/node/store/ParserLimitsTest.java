@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import io.raftlite.node.calls.CallReader;
 import io.raftlite.node.kv.Command;
-import io.raftlite.node.kv.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

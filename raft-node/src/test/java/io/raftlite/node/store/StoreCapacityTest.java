@@ -7,9 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.http.Problem;
+import io.raftlite.node.kv.EquivalentCommands;
 import io.raftlite.node.kv.Load;
-import io.raftlite.node.kv.StoreTransaction.Action;
-import io.raftlite.node.kv.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,10 +39,9 @@ class StoreCapacityTest {
             assertThatCode(() -> capacity.requireCapacity(command(other))).doesNotThrowAnyException();
         }
         assertThatCode(() -> capacity.requireCapacity(Load.end(1, 0))).doesNotThrowAnyException();
-        assertThatCode(() -> capacity.requireCapacity(
-                        Step.of(Action.DELETE_PREFIX, "a").command()))
+        assertThatCode(() -> capacity.requireCapacity(EquivalentCommands.of(Step.of(Action.DELETE_PREFIX, "a"))))
                 .doesNotThrowAnyException();
-        assertThatThrownBy(() -> capacity.requireCapacity(Step.set("a b", "1").command()))
+        assertThatThrownBy(() -> capacity.requireCapacity(EquivalentCommands.of(Step.set("a b", "1"))))
                 .isInstanceOf(RaftException.Overloaded.class);
     }
 

@@ -1,6 +1,5 @@
-package io.raftlite.node.kv;
+package io.raftlite.protocol;
 
-import io.raftlite.protocol.Content;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -25,9 +24,18 @@ import okio.ByteString;
  *   u16  number of steps; for each: u8 action, text key; to set or append also text value, u64 lease, u64 time to live
  * </pre>
  *
- * <p>It is of the kind {@link CommandKind#EXTENDED_TRANSACTION} only if it {@linkplain #isExtended needs that}.
+ * <p>These fields follow {@link BinaryFields#MAGIC} and the kind, in the log and in a client's batch. The kind is {@link #EXTENDED_KIND} only if it {@linkplain #isExtended needs that}.
  */
 public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
+    public static final byte KIND = 16;
+    public static final byte EXTENDED_KIND = 22;
+
+    /** The shortest TTL: enough for a client to renew a lease during a change of leader. */
+    public static final long MIN_TTL_MILLIS = 1_000;
+
+    /** The longest TTL, a year. */
+    public static final long MAX_TTL_MILLIS = 365L * 24 * 3_600 * 1_000;
+
     /** The maximum number of conditions and steps together. */
     public static final int MAX_PARTS = 1_000;
 
@@ -90,11 +98,6 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
             return test == Test.VALUE && value.length() > LONG_VALUE
                     ? new Condition(key, Test.DIGEST, digest(value), List.of())
                     : this;
-        }
-
-        /** No entity tag has the version 0, which a compare-and-set without an expected value requires. */
-        private boolean mayBeEntityTag() {
-            return test == Test.OTHER_VERSION || (test == Test.VERSION && !versions.contains(0L));
         }
 
         private static Content digest(Content value) {
@@ -169,27 +172,15 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
             return of(Action.GET, key);
         }
 
-        private boolean hasValue() {
+        public boolean hasValue() {
             return action == Action.SET || action == Action.APPEND;
         }
 
-        private boolean isExtended() {
+        public boolean isExtended() {
             return action == Action.GET_BYTES
                     || action == Action.DELETE_PREFIX
                     || value.isBinary()
-                    || !Command.isKey(key);
-        }
-
-        /** Returns the command that does the same without conditions. That is a text command, if there is one. */
-        public ByteBuffer command() {
-            if (!isText()) {
-                return new StoreTransaction(List.of(), List.of(this)).encoded();
-            }
-            return (action == Action.SET ? Command.set(key, value.text()) : Command.parse("DEL " + key)).encoded();
-        }
-
-        private boolean isText() {
-            return (action == Action.SET || action == Action.DELETE) && lease == 0 && ttlMillis == 0 && !isExtended();
+                    || !isTextCommandKey(key);
         }
     }
 
@@ -207,7 +198,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     }
 
     /** Returns whether a key has the form of {@link #appendedKey} with this prefix. */
-    static boolean isAppended(String key, String prefix) {
+    public static boolean isAppended(String key, String prefix) {
         return key.length() == prefix.length() + INDEX_DIGITS
                 && key.startsWith(prefix)
                 && key.chars().skip(prefix.length()).allMatch(letter -> letter >= '0' && letter <= '9');
@@ -215,9 +206,26 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
 
     /** Returns whether the transaction has anything that release 1.5 lacks, so that the store needs version 4. */
     public boolean isExtended() {
-        return steps.stream().anyMatch(Step::isExtended)
-                || conditions.stream()
-                        .anyMatch(condition -> condition.value.isBinary() || !Command.isKey(condition.key));
+        for (Step step : steps) {
+            if (step.isExtended()) {
+                return true;
+            }
+        }
+        for (Condition condition : conditions) {
+            if (condition.value.isBinary() || !isTextCommandKey(condition.key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the number of steps that read. */
+    public int reads() {
+        int count = 0;
+        for (Step step : steps) {
+            count += step.action.isRead() ? 1 : 0;
+        }
+        return count;
     }
 
     /** Returns this transaction with reads that take binary values too. */
@@ -231,8 +239,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
 
     /** Returns the bytes for the log. */
     public ByteBuffer encoded() {
-        CommandKind kind = isExtended() ? CommandKind.EXTENDED_TRANSACTION : CommandKind.TRANSACTION;
-        return BinaryFields.of(kind.code(), out -> {
+        return BinaryFields.of(isExtended() ? EXTENDED_KIND : KIND, out -> {
             out.writeShort(conditions.size());
             for (Condition condition : conditions) {
                 write(condition, out);
@@ -275,7 +282,10 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     public static StoreTransaction decode(ByteBuffer command) {
         ByteBuffer in = command.duplicate();
         try {
-            in.position(in.position() + CommandKind.HEADER_BYTES);
+            byte kind = in.getInt() == BinaryFields.MAGIC ? in.get() : 0;
+            if (kind != KIND && kind != EXTENDED_KIND) {
+                throw new IllegalArgumentException("the command is no transaction");
+            }
             List<Condition> conditions = new ArrayList<>();
             for (int left = readCount(in, MAX_PARTS); left > 0; left--) {
                 conditions.add(readCondition(in));
@@ -287,7 +297,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
             BinaryFields.requireEnd(in);
             StoreTransaction transaction = new StoreTransaction(conditions, steps);
             transaction.requireValid();
-            if (CommandKind.of(command) == CommandKind.TRANSACTION && transaction.isExtended()) {
+            if (kind == KIND && transaction.isExtended()) {
                 throw new IllegalArgumentException(
                         "the transaction has a key, value or step that its kind does not allow");
             }
@@ -326,11 +336,11 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
                 : Step.of(action, key);
     }
 
-    static Test readTest(ByteBuffer in) {
+    public static Test readTest(ByteBuffer in) {
         return of(in.get(), TESTS, known -> known.code);
     }
 
-    static Action readAction(ByteBuffer in) {
+    public static Action readAction(ByteBuffer in) {
         return of(in.get(), ACTIONS, known -> known.code);
     }
 
@@ -371,14 +381,31 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
                 throw new IllegalArgumentException("no lease has the id " + step.lease);
             }
             if (step.ttlMillis != 0) {
-                LeaseCommand.requireTimeToLive(step.ttlMillis);
+                requireTimeToLive(step.ttlMillis);
             }
         }
     }
 
     /** Returns whether text commands, such as {@code SET k=v}, take this key too. */
     public static boolean isTextCommandKey(String key) {
-        return Command.isKey(key);
+        for (int i = 0; i < key.length(); i++) {
+            if (key.charAt(i) == '=' || Character.isWhitespace(key.charAt(i))) {
+                return false;
+            }
+        }
+        return !key.isEmpty();
+    }
+
+    /**
+     * Validates a TTL, and returns it.
+     *
+     * @throws IllegalArgumentException unless it is in the allowed range
+     */
+    public static long requireTimeToLive(long millis) {
+        if (millis < MIN_TTL_MILLIS || millis > MAX_TTL_MILLIS) {
+            throw new IllegalArgumentException("a time to live is between 1s and 365d, not " + millis + "ms");
+        }
+        return millis;
     }
 
     /**
@@ -393,38 +420,8 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         return key;
     }
 
-    /** Returns the identity below version 4: the transaction without lease ids, or the equivalent plain command. */
-    ByteBuffer identity() {
-        if (steps.size() == 1 && isPlain(steps.get(0))) {
-            return steps.get(0).command();
-        }
-        List<Step> free = steps.stream()
-                .map(step -> new Step(step.action, step.key, step.value, 0, step.ttlMillis))
-                .toList();
-        return new StoreTransaction(conditions, free).encoded();
-    }
-
-    private boolean isPlain(Step only) {
-        return only.isText() && conditions.stream().allMatch(condition -> condition.key.equals(only.key));
-    }
-
-    /**
-     * Returns the command of the same request without the entity tags in its headers. A node turns them into versions by what it
-     * knows of the cluster's incarnation, so the attempts of one request may differ in them.
-     */
-    ByteBuffer withoutEntityTags() {
-        if (steps.size() != 1 || (steps.get(0).action != Action.SET && steps.get(0).action != Action.DELETE)) {
-            return encoded();
-        }
-        Step only = steps.get(0);
-        List<Condition> others = conditions.stream()
-                .filter(condition -> !condition.key.equals(only.key) || !condition.mayBeEntityTag())
-                .toList();
-        return others.isEmpty() ? only.command() : new StoreTransaction(others, steps).encoded();
-    }
-
     /** Returns whether the transaction may increase the memory of the store. */
-    boolean mayGrow() {
+    public boolean mayGrow() {
         return steps.stream().anyMatch(Step::hasValue);
     }
 }

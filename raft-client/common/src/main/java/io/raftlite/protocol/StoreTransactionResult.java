@@ -1,6 +1,5 @@
-package io.raftlite.node.kv;
+package io.raftlite.protocol;
 
-import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.Optional;
  * </pre>
  */
 public record StoreTransactionResult(Outcome outcome, List<Item> items) {
-    /** The first byte of an encoded result, with which no {@link Reply} begins. */
+    /** The first byte of an encoded result, with which no other result of the store begins. */
     private static final char CODE = 'T';
 
     private static final Outcome[] OUTCOMES = Outcome.values();
@@ -26,7 +25,7 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
         COMPARE_FAILED('c'),
         /** A lease does not exist, or has expired; the item has its id as the version. */
         LEASE_EXPIRED('l'),
-        /** The values to read exceed {@link KeyValueMachine#MAX_LISTING_BYTES} together. */
+        /** The values to read exceed 1 MiB together. */
         TOO_LARGE('s'),
         /** A step reads a text, and the value is binary; the item has its key. */
         NOT_TEXT('b');
@@ -52,7 +51,7 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
         items = List.copyOf(items);
     }
 
-    ByteBuffer encode() {
+    public ByteBuffer encode() {
         return BinaryFields.of(out -> {
             out.writeByte(CODE);
             out.writeByte(outcome.code);
@@ -68,13 +67,13 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
         });
     }
 
-    /** Returns whether a result of {@link KeyValueMachine} belongs to a transaction. */
+    /** Returns whether a result of the store belongs to a transaction. */
     public static boolean isTransactionResult(ByteBuffer result) {
         return result.get(result.position()) == CODE;
     }
 
     /**
-     * Decodes the result of {@link KeyValueMachine} for a transaction.
+     * Decodes the result of the store for a transaction.
      *
      * @throws IllegalArgumentException if it belongs to another command, because a client has used its idempotency key
      *     twice

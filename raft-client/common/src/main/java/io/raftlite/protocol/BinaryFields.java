@@ -1,6 +1,5 @@
-package io.raftlite.node.kv;
+package io.raftlite.protocol;
 
-import io.raftlite.protocol.Content;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,25 +8,28 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
-/** Writes and reads the fields of binary commands and results. A text is its length in 32 bits, then UTF-8. */
-final class BinaryFields {
+/** Writes and reads the fields of the store's binary commands and results. A text is its length in 32 bits, then UTF-8. */
+public final class BinaryFields {
+    /** Begins each binary command of the store, before the byte for its kind. No text begins with these bytes. */
+    public static final int MAGIC = 0xFF4C4F41;
+
     /** Writes the fields of one command or result. */
     @FunctionalInterface
-    interface Fields {
+    public interface Fields {
         void writeTo(DataOutputStream out) throws IOException;
     }
 
     private BinaryFields() {}
 
-    static ByteBuffer of(byte kind, Fields content) {
+    public static ByteBuffer of(byte kind, Fields content) {
         return of(out -> {
-            out.writeInt(Load.MAGIC);
+            out.writeInt(MAGIC);
             out.writeByte(kind);
             content.writeTo(out);
         });
     }
 
-    static ByteBuffer of(Fields content) {
+    public static ByteBuffer of(Fields content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             content.writeTo(new DataOutputStream(bytes));
@@ -37,18 +39,18 @@ final class BinaryFields {
         return ByteBuffer.wrap(bytes.toByteArray());
     }
 
-    static void writeText(String text, DataOutputStream out) throws IOException {
+    public static void writeText(String text, DataOutputStream out) throws IOException {
         writeContent(Content.of(text), out);
     }
 
-    static void writeContent(Content value, DataOutputStream out) throws IOException {
+    public static void writeContent(Content value, DataOutputStream out) throws IOException {
         byte[] bytes = value.bytes();
         out.writeInt(bytes.length);
         out.write(bytes);
     }
 
     /** @throws IllegalArgumentException if the bytes are not UTF-8 */
-    static String readText(ByteBuffer in) {
+    public static String readText(ByteBuffer in) {
         int end = readLength(in) + in.position();
         try {
             String text = Utf8.decode(in, in.position(), end);
@@ -59,7 +61,7 @@ final class BinaryFields {
         }
     }
 
-    static Content readContent(ByteBuffer in) {
+    public static Content readContent(ByteBuffer in) {
         byte[] bytes = new byte[readLength(in)];
         in.get(bytes);
         return Content.of(bytes);
@@ -74,7 +76,7 @@ final class BinaryFields {
     }
 
     /** @throws IllegalArgumentException if bytes remain */
-    static void requireEnd(ByteBuffer in) {
+    public static void requireEnd(ByteBuffer in) {
         if (in.hasRemaining()) {
             throw new IllegalArgumentException("there are more bytes after the end of the command");
         }

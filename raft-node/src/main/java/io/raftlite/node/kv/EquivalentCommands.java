@@ -1,0 +1,71 @@
+package io.raftlite.node.kv;
+
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransaction.Test;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** The commands that stand for a step or a transaction, in the log and in the comparison of retries. */
+public final class EquivalentCommands {
+    private EquivalentCommands() {}
+
+    /** Returns the command that does a step without conditions. That is a text command, if there is one. */
+    public static ByteBuffer of(Step step) {
+        if (!isText(step)) {
+            return new StoreTransaction(List.of(), List.of(step)).encoded();
+        }
+        return (step.action() == Action.SET
+                        ? Command.set(step.key(), step.value().text())
+                        : Command.parse("DEL " + step.key()))
+                .encoded();
+    }
+
+    private static boolean isText(Step step) {
+        return changesOneKey(step) && step.lease() == 0 && step.ttlMillis() == 0 && !step.isExtended();
+    }
+
+    private static boolean changesOneKey(Step step) {
+        return step.action() == Action.SET || step.action() == Action.DELETE;
+    }
+
+    /** Returns the identity below version 4: the transaction without lease ids, or the equivalent plain command. */
+    static ByteBuffer identity(StoreTransaction transaction) {
+        List<Step> steps = transaction.steps();
+        if (steps.size() == 1
+                && isText(steps.get(0))
+                && transaction.conditions().stream()
+                        .allMatch(
+                                condition -> condition.key().equals(steps.get(0).key()))) {
+            return of(steps.get(0));
+        }
+        List<Step> free = steps.stream()
+                .map(step -> new Step(step.action(), step.key(), step.value(), 0, step.ttlMillis()))
+                .toList();
+        return new StoreTransaction(transaction.conditions(), free).encoded();
+    }
+
+    /**
+     * Returns the command of the same request without the entity tags in its headers. A node turns them into versions by what it
+     * knows of the cluster's incarnation, so the attempts of one request may differ in them.
+     */
+    static ByteBuffer withoutEntityTags(StoreTransaction transaction) {
+        List<Step> steps = transaction.steps();
+        if (steps.size() != 1 || !changesOneKey(steps.get(0))) {
+            return transaction.encoded();
+        }
+        Step only = steps.get(0);
+        List<Condition> others = transaction.conditions().stream()
+                .filter(condition -> !condition.key().equals(only.key()) || !mayBeEntityTag(condition))
+                .toList();
+        return others.isEmpty() ? of(only) : new StoreTransaction(others, steps).encoded();
+    }
+
+    /** No entity tag has the version 0, which a compare-and-set without an expected value requires. */
+    private static boolean mayBeEntityTag(Condition condition) {
+        return condition.test() == Test.OTHER_VERSION
+                || (condition.test() == Test.VERSION && !condition.versions().contains(0L));
+    }
+}
