@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +39,9 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
     }
 
     /** A queued request; its timeout is already running. */
-    record Waiting(ClientRequest request, Deadline deadline, CompletableFuture<NodeResponse> response) {}
+    record Waiting(Sender sender, ClientRequest request, Deadline deadline, CompletableFuture<NodeResponse> response) {}
 
-    private final int capacity;
+    private final Sender sender;
     private final Scheduler timer;
     private final Duration timeout;
     private final Duration maxBlock;
@@ -53,16 +54,18 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
     private int blockedCallers;
 
     /**
-     * @param capacity the maximum number of requests that wait
      * @param timeout the time for each request, which begins when it enters
      * @param maxBlock how long a call may block while the queue is full
      */
-    BoundedSendQueue(int capacity, Scheduler timer, Duration timeout, Duration maxBlock) {
-        this.capacity = capacity;
+    BoundedSendQueue(Sender sender, Scheduler timer, Duration timeout, Duration maxBlock) {
+        this.sender = sender;
         this.timer = timer;
         this.timeout = timeout;
         this.maxBlock = maxBlock;
     }
+
+    /** Returns how many requests like this one may wait. */
+    abstract int capacity(ClientRequest request);
 
     /** Returns the next step for the first request, or null if it must wait. The caller holds the lock. */
     abstract @Nullable Runnable nextStep();
@@ -72,12 +75,17 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
 
     /** Queues a request. The future fails at once if the queue is full, or the client is closed. */
     CompletableFuture<NodeResponse> send(ClientRequest request) {
+        return send(sender, request);
+    }
+
+    /** Queues the request of one of the clients that share this queue. */
+    CompletableFuture<NodeResponse> send(Sender sender, ClientRequest request) {
         Waiting queued;
         List<Runnable> steps;
         try {
             // One lock for both: most requests can be sent at once.
             synchronized (this) {
-                queued = enqueue(request);
+                queued = enqueue(sender, request);
                 steps = nextSteps();
             }
         } catch (RaftClientException refusal) {
@@ -119,7 +127,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         bytes += sizeBytes(request.request);
     }
 
-    private Waiting enqueue(ClientRequest request) {
+    private Waiting enqueue(Sender sender, ClientRequest request) {
         long size = sizeBytes(request);
         if (!isClosed && isFull(size, 1)) {
             awaitCapacity(size);
@@ -133,7 +141,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
                     "overloaded",
                     "wait for results before you send more, or use RaftClient.Builder.waitForRoom()");
         }
-        Waiting queued = new Waiting(request, Deadline.in(timeout), new CompletableFuture<>());
+        Waiting queued = new Waiting(sender, request, Deadline.in(timeout), new CompletableFuture<>());
         waiting.addLast(queued);
         bytes += size;
         return queued;
@@ -141,7 +149,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
 
     /** Returns whether 1/{@code part} of the capacity is used. An empty queue accepts a request of any size. */
     private boolean isFull(long more, int part) {
-        return !waiting.isEmpty() && (waiting.size() >= capacity / part || bytes + more > MAX_BYTES / part);
+        return !waiting.isEmpty() && bytes + more > MAX_BYTES / part;
     }
 
     /** Waits until half of the capacity is free, because waking a thread for each free slot would be slow. */
@@ -166,9 +174,9 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         }
     }
 
-    /** Returns the approximate memory that a request uses. */
-    private static long sizeBytes(ClientRequest request) {
-        return 2L * request.length();
+    /** Returns the approximate memory that a request uses, but at least its share of the capacity. */
+    private long sizeBytes(ClientRequest request) {
+        return Math.max(2L * request.length(), MAX_BYTES / capacity(request));
     }
 
     /** Returns the deadline of the request that entered last. */
@@ -176,12 +184,16 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         return Optional.ofNullable(waiting.peekLast()).map(Waiting::deadline);
     }
 
-    synchronized List<Waiting> takeAll() {
-        List<Waiting> all = List.copyOf(waiting);
-        waiting.clear();
-        bytes = 0;
+    List<Waiting> takeAll() {
+        return take(request -> true);
+    }
+
+    private synchronized List<Waiting> take(Predicate<Waiting> condition) {
+        List<Waiting> taken = new ArrayList<>();
+        waiting.removeIf(request -> condition.test(request) && taken.add(request));
+        taken.forEach(request -> bytes -= sizeBytes(request.request));
         notifyBlockedCallers();
-        return all;
+        return taken;
     }
 
     /** Sets a timer for the earliest deadline in the queue, unless one is set already. */
@@ -205,17 +217,21 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
 
     /** Fails the requests that have timed out, and takes the steps that are possible for the others. */
     void advance() {
-        List<Waiting> late = new ArrayList<>();
+        List<Waiting> late;
         List<Runnable> steps;
         synchronized (this) {
             long now = System.nanoTime();
-            waiting.removeIf(request -> request.deadline.left(now).isZero() && late.add(request));
-            late.forEach(request -> bytes -= sizeBytes(request.request));
-            notifyBlockedCallers();
+            late = take(request -> request.deadline.left(now).isZero());
             steps = nextSteps();
         }
         steps.forEach(Runnable::run);
         late.forEach(request -> request.response.completeExceptionally(notSent(request.deadline)));
+    }
+
+    /** Fails the waiting requests of one client, which is closed. */
+    void cancel(Sender sender) {
+        take(request -> request.sender == sender)
+                .forEach(request -> request.response.completeExceptionally(ClientFutures.closed()));
     }
 
     /** Fails the waiting requests and all later ones. */

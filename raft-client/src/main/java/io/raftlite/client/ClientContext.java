@@ -15,7 +15,12 @@ import java.util.concurrent.CompletableFuture;
  * @param timeout how long a request may take including retries
  */
 record ClientContext(
-        HttpCaller caller, Endpoints endpoints, LeaderCaller leader, ClientFutures calls, Duration timeout) {
+        HttpCaller caller,
+        Endpoints endpoints,
+        LeaderCaller leader,
+        CommandSender commands,
+        ClientFutures calls,
+        Duration timeout) {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     /** Asks one node for its status, once and with a short timeout, so that a node that is down delays nobody for long. */

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * If that fails, the response has the values of those that are not, and the batch is sent again without their conditions.
  */
 final class ImportWriter implements ImportRun.Target {
-    /** A transaction has 1,000 parts, and a key takes two. Each transaction leaves an idempotency key at the nodes, so they are large. */
+    /** A transaction has 1,000 parts, and a key takes two. */
     private static final int MAX_BATCH_KEYS = 500;
 
     /** Keeps all requests in flight within what a node with a small heap accepts. A larger entry is a batch of its own. */

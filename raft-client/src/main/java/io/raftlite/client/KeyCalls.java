@@ -4,6 +4,11 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransactionResult;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -12,11 +17,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import okio.ByteString;
 
-/** The calls of the store for which there is no text command. Writes are transactions, and reads are listings. */
+/** The calls of the store for which there is no text command. Writes are transactions. */
 final class KeyCalls {
     /** A node takes 16 KiB before the body of a request, and a character may take nine bytes there. */
     private static final int MAX_ENCODED_KEY_LENGTH = 8 << 10;
+
+    /** A longer key and value may fit into a command only without their condition, which the route of compare-and-set allows. */
+    private static final int MAX_COMPARED_LENGTH = 128 << 10;
 
     private final ClientContext cluster;
 
@@ -28,30 +37,75 @@ final class KeyCalls {
         return new Transaction(cluster, cluster.caller().incarnation());
     }
 
-    <T> CompletableFuture<T> write(UnaryOperator<Transaction> steps, Function<NodeResponse, T> done) {
+    <T> CompletableFuture<T> write(UnaryOperator<Transaction> steps, Function<TransactionResult, T> done) {
         return cluster.calls().begin(() -> steps.apply(transaction()).send(), done);
     }
 
     /** Returns the outcome of a transaction that sets one key. */
-    static Applied applied(NodeResponse response) {
-        return new Applied("OK", Json.number(response.json(), "index"), Json.number(response.json(), "term"));
+    static Applied applied(TransactionResult result) {
+        return new Applied("OK", result.index(), result.term());
+    }
+
+    /** @param expected empty if the key must have no value */
+    CompletableFuture<Boolean> compareAndSet(String key, Optional<String> expected, String value) {
+        if (!StoreRequests.isPlain(key)) {
+            return write(
+                    steps -> expected.map(text -> steps.ifValue(key, text))
+                            .orElseGet(() -> steps.ifAbsent(key))
+                            .set(key, value),
+                    TransactionResult::isDone);
+        }
+        return cluster.calls().begin(() -> sendComparison(key, expected, value), KeyCalls::isDone, no -> false);
+    }
+
+    /** The fallback is the route that release 1.0 has too. */
+    private CompletableFuture<NodeResponse> sendComparison(String key, Optional<String> expected, String value) {
+        Step set = Step.set(
+                StoreRequests.requireKey(key),
+                StoreRequests.requireText(expected.isPresent() ? "new value" : "value", value));
+        Condition condition = expected.map(
+                        text -> Condition.ofValue(key, StoreRequests.requireText("expected value", text))
+                                .shortened())
+                .orElseGet(() -> Condition.ofVersion(key, 0));
+        Supplier<ClientRequest> keyed = () -> StoreRequests.compareAndSet(key, expected, value);
+        return key.length() + value.length() > MAX_COMPARED_LENGTH
+                ? cluster.leader().send(keyed.get())
+                : cluster.commands()
+                        .send(ClientRequest.transaction(new StoreTransaction(List.of(condition), List.of(set))), keyed);
+    }
+
+    private static boolean isDone(NodeResponse response) {
+        ByteBuffer result = response.done().orElseThrow().bytes();
+        return !StoreTransactionResult.isTransactionResult(result)
+                || StoreTransactionResult.decode(result).outcome() == StoreTransactionResult.Outcome.DONE;
+    }
+
+    /** Reads any key. As with text, a read with options cannot join a batch. */
+    <T> CompletableFuture<Optional<T>> read(String key, ReadOptions options, Function<byte[], T> value) {
+        Supplier<CompletableFuture<NodeResponse>> request = () -> {
+            StoreRequests.requireKey(key);
+            return Objects.requireNonNull(options, "options").parameters().isEmpty()
+                    ? cluster.commands().send(ClientRequest.value(key), () -> readAlone(key, options))
+                    : cluster.leader().send(readAlone(key, options));
+        };
+        return cluster.calls().begin(request, response -> bytes(key, response).map(value), StoreRequests::nothing);
     }
 
     /** Reads a key as the first of its prefix, because a path cannot contain every key. A very long one needs a transaction. */
-    <T> CompletableFuture<Optional<T>> read(String key, ReadOptions options, Function<KeyPage.Item, T> value) {
-        Supplier<CompletableFuture<NodeResponse>> request = () -> {
-            if (StoreRequests.encode(StoreRequests.requireKey(key)).length() > MAX_ENCODED_KEY_LENGTH) {
-                return transaction().get(key).send();
-            }
-            String parameters =
-                    Objects.requireNonNull(options, "options").parameters().replace('?', '&');
-            ClientRequest first = StoreRequests.scan(key, "", 1, parameters);
-            return cluster.leader()
-                    .send(options.minIndex() > 0 ? first.of(cluster.caller().incarnation()) : first);
-        };
-        return cluster.calls().begin(request, response -> find(key, response.json())
-                .map(StoreRequests::item)
-                .map(value));
+    private ClientRequest readAlone(String key, ReadOptions options) {
+        if (StoreRequests.encode(key).length() > MAX_ENCODED_KEY_LENGTH) {
+            return TransactionJson.request(new StoreTransaction(List.of(), List.of(Step.get(key))));
+        }
+        ClientRequest first =
+                StoreRequests.scan(key, "", 1, options.parameters().replace('?', '&'));
+        return options.minIndex() > 0 ? first.of(cluster.caller().incarnation()) : first;
+    }
+
+    private static Optional<byte[]> bytes(String key, NodeResponse response) {
+        return response.done()
+                .map(done -> ByteString.of(done.bytes()).toByteArray())
+                .or(() -> find(key, response.json())
+                        .map(item -> StoreRequests.item(item).bytes()));
     }
 
     private static Optional<JsonObject> find(String key, JsonObject response) {

@@ -11,6 +11,7 @@ import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.client.text.Keys;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Libraries;
 import io.raftlite.protocol.CommandFrames;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * another one ({@link #expiredSessions()}, {@link Builder#onSessionExpired}). Commands with an unknown outcome are not sent
  * again.
  *
- * <p>At most 1,024 commands are in flight, and up to 4,096 more wait; of reads and other calls, 65,536 wait. Any further
+ * <p>At most 1,024 commands are in flight, and up to 4,096 more wait; of transactions, reads and other calls, 65,536 wait. Any further
  * one fails with {@link RaftClientException.Refused}, or blocks its caller ({@link Builder#waitForRoom}). All futures fail with a
  * {@link RaftClientException}.
  *
@@ -63,11 +64,8 @@ import org.jspecify.annotations.Nullable;
  * Its threads are daemons.
  */
 public final class RaftClient implements AutoCloseable {
-
-    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
-
     private final ClientSettings settings;
-    private final BatchCaller batches;
+    private final ClientSessions sessions;
     private final HttpCaller caller;
     final ClientContext cluster;
     final BlockingQueries waits;
@@ -75,41 +73,16 @@ public final class RaftClient implements AutoCloseable {
     private final LockQueues places;
     private final KeyCalls keys;
     private final WatchRegistry watches;
-    private final Optional<SessionWriter> session;
     private final AtomicReference<Thread> exit = new AtomicReference<>();
     /** The leases of the clients for groups. An open lease keeps them in memory, so nobody need close such a client. */
     private final Set<LeaseRenewer> ofGroups =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
-    private RaftClient(Builder builder) {
-        this(
-                builder.settings(),
-                new Endpoints(builder.endpoints),
-                new Semaphore(BlockingQueries.MAX_WAITING),
-                endpoints -> new BatchCaller(new HttpCaller(
-                        builder.timeout,
-                        builder.attemptTimeout,
-                        endpoints,
-                        builder.security(),
-                        builder.usesOnlyEndpoints)));
-    }
-
-    private RaftClient(
-            ClientSettings settings,
-            Endpoints endpoints,
-            Semaphore waitSlots,
-            Function<Endpoints, BatchCaller> connections) {
-        Duration timeout = settings.timeout();
+    private RaftClient(ClientSettings settings, ClientSessions sessions, ClientContext cluster, Semaphore waitSlots) {
         this.settings = settings;
-        this.batches = connections.apply(endpoints);
-        this.caller = batches.caller();
-        // There must be time for another attempt.
-        Duration attemptTimeout = Durations.min(
-                settings.attemptTimeout().orElse(ATTEMPT_TIMEOUT),
-                timeout.multipliedBy(3).dividedBy(4));
-        LeaderCaller leader = new LeaderCaller(batches, endpoints, timeout, attemptTimeout, settings.maxBlock());
-        ClientFutures calls = new ClientFutures(settings.executor(), caller::isClosed, settings.meter());
-        this.cluster = new ClientContext(caller, endpoints, leader, calls, timeout);
+        this.sessions = sessions;
+        this.caller = cluster.caller();
+        this.cluster = cluster;
         this.waits = new BlockingQueries(cluster, waitSlots);
         this.leases = new LeaseRenewer(cluster);
         this.keys = new KeyCalls(cluster);
@@ -117,10 +90,6 @@ public final class RaftClient implements AutoCloseable {
         // After a gap, a watch compares two sets of keys. A lower limit would end watches that have room for both.
         this.watches = new WatchRegistry(
                 cluster, () -> adminRequests().findGroup(), Runtime.getRuntime().maxMemory() / 2);
-        this.session = settings.sessions()
-                ? Optional.of(new SessionWriter(
-                        leader::send, caller::later, timeout, settings.maxBlock(), settings.listener()))
-                : Optional.empty();
     }
 
     /**
@@ -301,7 +270,7 @@ public final class RaftClient implements AutoCloseable {
     public CompletableFuture<Applied> setBytes(String key, byte[] value) {
         Content content = Content.of(Objects.requireNonNull(value, "value"));
         return content.isBinary()
-                ? keys.write(steps -> steps.setBytes(key, value), KeyCalls::applied)
+                ? keys.write(steps -> steps.set(key, content), KeyCalls::applied)
                 : set(key, content.text());
     }
 
@@ -309,15 +278,12 @@ public final class RaftClient implements AutoCloseable {
     public CompletableFuture<Boolean> delete(String key) {
         return StoreRequests.isPlain(key)
                 ? call(() -> StoreRequests.delete(key), response -> StoreRequests.number(response) != 0)
-                : keys.write(
-                        steps -> steps.delete(key),
-                        response -> TransactionResult.of(response).deleted() > 0);
+                : keys.write(steps -> steps.delete(key), result -> result.deleted() > 0);
     }
 
     /** Removes all keys with a prefix in one step, and returns their number; see {@link Transaction#deletePrefix}. */
     public CompletableFuture<Long> deletePrefix(String prefix) {
-        return keys.write(steps -> steps.deletePrefix(prefix), response -> TransactionResult.of(response)
-                .deleted());
+        return keys.write(steps -> steps.deletePrefix(prefix), TransactionResult::deleted);
     }
 
     /**
@@ -325,8 +291,10 @@ public final class RaftClient implements AutoCloseable {
      * no value: see {@link #setIfAbsent}. Both may be any text.
      */
     public CompletableFuture<Boolean> compareAndSet(String key, String expected, String value) {
-        if (!StoreRequests.isPlain(key)) {
-            return keys.write(steps -> steps.ifValue(key, expected).set(key, value), NodeResponse::isSuccess);
+        if (!StoreRequests.isPlain(key)
+                || !Keys.isWord(Objects.requireNonNull(expected, "expected value"))
+                || !Keys.isWord(Objects.requireNonNull(value, "new value"))) {
+            return keys.compareAndSet(key, Optional.of(expected), value);
         }
         return cluster.calls()
                 .begin(
@@ -338,9 +306,7 @@ public final class RaftClient implements AutoCloseable {
 
     /** Sets the value of a key if it has none, and returns whether it had none. */
     public CompletableFuture<Boolean> setIfAbsent(String key, String value) {
-        return StoreRequests.isPlain(key)
-                ? call(() -> StoreRequests.setIfAbsent(key, value), done -> true, no -> false)
-                : keys.write(steps -> steps.ifAbsent(key).set(key, value), NodeResponse::isSuccess);
+        return keys.compareAndSet(key, Optional.empty(), value);
     }
 
     /**
@@ -365,7 +331,7 @@ public final class RaftClient implements AutoCloseable {
      */
     public CompletableFuture<Optional<String>> get(String key, ReadOptions options) {
         if (!StoreRequests.isPlain(key)) {
-            return keys.read(key, options, KeyPage.Item::value);
+            return keys.read(key, options, value -> StoreValues.text(key, value));
         }
         return call(
                 () -> ofThisLog(StoreRequests.get(key, options), options),
@@ -380,7 +346,7 @@ public final class RaftClient implements AutoCloseable {
 
     /** Returns the bytes of a key's value; empty if it has none. */
     public CompletableFuture<Optional<byte[]>> getBytes(String key, ReadOptions options) {
-        return keys.read(key, options, KeyPage.Item::bytes);
+        return keys.read(key, options, value -> value);
     }
 
     /** Returns what is left of a key's TTL, or of its lease until that is renewed; empty if it has neither, or no value. */
@@ -542,21 +508,18 @@ public final class RaftClient implements AutoCloseable {
 
     /** Returns how many sessions of this client have expired. */
     public long expiredSessions() {
-        return session.map(SessionWriter::expiries).orElse(0L);
+        return cluster.commands().expiredSessions();
     }
 
     /**
      * Returns a client for one of several groups of the same nodes, with the same settings. It shares the connections of
-     * this client, and cannot be used once this one is closed.
+     * this client, and cannot be used once this one is closed. All clients of one group share a session, so you may call this for each request.
+     * Closing one of them ends only its own calls and leases.
      *
      * @param name the name with which the nodes have started the group
      */
     public RaftClient group(String name) {
-        List<URI> endpoints = settings.endpoints().stream()
-                .map(node -> Endpoint.group(node, name))
-                .toList();
-        RaftClient group =
-                new RaftClient(settings, cluster.endpoints().ofGroup(endpoints), waits.slots(), batches::sharedBy);
+        RaftClient group = new RaftClient(settings, sessions, sessions.ofGroup(name), waits.slots());
         ofGroups.add(group.leases);
         return group;
     }
@@ -604,9 +567,8 @@ public final class RaftClient implements AutoCloseable {
     @Override
     public void close() {
         forgetExit();
-        session.ifPresent(SessionWriter::close);
+        sessions.close(cluster);
         waits.close();
-        cluster.leader().close();
         caller.close();
         leases.close();
     }
@@ -621,9 +583,7 @@ public final class RaftClient implements AutoCloseable {
     }
 
     private CompletableFuture<NodeResponse> execute(ClientRequest request) {
-        return request.isWrite() && request.isBatchable() && session.isPresent()
-                ? session.get().send(request)
-                : cluster.leader().send(request);
+        return cluster.commands().send(request);
     }
 
     /** The settings of a client. */
@@ -799,7 +759,10 @@ public final class RaftClient implements AutoCloseable {
          *     contradict each other
          */
         public RaftClient build() {
-            return new RaftClient(this);
+            Endpoints known = new Endpoints(endpoints);
+            HttpCaller caller = new HttpCaller(timeout, attemptTimeout, known, security(), usesOnlyEndpoints);
+            ClientSessions shared = new ClientSessions(settings(), known, new BatchCaller(caller));
+            return new RaftClient(settings(), shared, shared.ofOwner(), new Semaphore(BlockingQueries.MAX_WAITING));
         }
     }
 }

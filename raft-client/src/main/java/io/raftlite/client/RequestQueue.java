@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class RequestQueue extends BoundedSendQueue {
     static final int MAX_WAITING = 1 << 16;
 
-    private final Sender sender;
     private final int maxInFlight;
 
     /** The number of requests that were sent and have no response; guarded by this object. */
@@ -27,9 +27,13 @@ final class RequestQueue extends BoundedSendQueue {
      * @param maxBlock how long a call may block while the queue is full
      */
     RequestQueue(Sender sender, int maxInFlight, Scheduler timer, Duration timeout, Duration maxBlock) {
-        super(MAX_WAITING, timer, timeout, maxBlock);
-        this.sender = sender;
+        super(sender, timer, timeout, maxBlock);
         this.maxInFlight = maxInFlight;
+    }
+
+    @Override
+    int capacity(ClientRequest request) {
+        return MAX_WAITING;
     }
 
     @Override
@@ -44,7 +48,8 @@ final class RequestQueue extends BoundedSendQueue {
     }
 
     private void begin(Waiting next) {
-        var unused = sender.send(next.request(), next.deadline())
+        var unused = next.sender()
+                .send(next.request(), next.deadline())
                 .whenComplete((response, failure) -> onResponse(next, response, failure));
     }
 

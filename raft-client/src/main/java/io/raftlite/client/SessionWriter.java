@@ -13,6 +13,7 @@ import io.raftlite.common.Durations;
 import io.raftlite.protocol.SessionWindow;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SessionWriter extends BoundedSendQueue {
     static final int MAX_WAITING = 4_096;
+
+    /** The code for a write whose versions are of another incarnation than the session. A batch can name only one of both. */
+    static final String OTHER_INCARNATION = "other-incarnation";
 
     /**
      * The codes that mean that a session is over. A command that still waits for its response cannot be seen already,
@@ -90,11 +94,12 @@ final class SessionWriter extends BoundedSendQueue {
     private long expiries;
 
     /**
+     * @param sender opens the sessions; a write may have the sender of its own client
      * @param maxBlock how long a call may block while the queue is full
      * @param listener receives the id of each expired session
      */
     SessionWriter(Sender sender, Scheduler timer, Duration timeout, Duration maxBlock, LongConsumer listener) {
-        super(MAX_WAITING, timer, timeout, maxBlock);
+        super(sender, timer, timeout, maxBlock);
         this.sender = sender;
         this.timer = timer;
         this.timeout = timeout;
@@ -103,6 +108,12 @@ final class SessionWriter extends BoundedSendQueue {
 
     synchronized long expiries() {
         return expiries;
+    }
+
+    /** Programs rely on the longer queue for transactions. */
+    @Override
+    int capacity(ClientRequest request) {
+        return request.isStoreFrame() ? RequestQueue.MAX_WAITING : MAX_WAITING;
     }
 
     /** Opens a session if there is none, or sends a write if its window has a free slot. */
@@ -116,7 +127,14 @@ final class SessionWriter extends BoundedSendQueue {
         if (session == null || !session.window.hasCapacity()) {
             return null;
         }
-        Numbered next = session.number(dequeue());
+        Waiting write = dequeue();
+        Optional<KnownIncarnation> ofVersions = write.request().incarnation();
+        if (ofVersions.isPresent() && !ofVersions.get().isSameCluster(session.incarnation.disks())) {
+            return () -> write.response()
+                    .completeExceptionally(
+                            new Refused("the session is of another cluster; nothing was done", OTHER_INCARNATION, ""));
+        }
+        Numbered next = session.number(write);
         return () -> begin(next);
     }
 
@@ -165,7 +183,9 @@ final class SessionWriter extends BoundedSendQueue {
     }
 
     private void begin(Numbered numbered) {
-        var unused = sender.send(numbered.request, numbered.write.deadline())
+        var unused = numbered.write
+                .sender()
+                .send(numbered.request, numbered.write.deadline())
                 .whenComplete((response, failure) -> completed(numbered, response, failure));
     }
 
@@ -199,6 +219,7 @@ final class SessionWriter extends BoundedSendQueue {
         // Send the next requests first, because callbacks of the response may take long.
         steps.forEach(Runnable::run);
         if (response != null) {
+            numbered.write.request().incarnation().ifPresent(own -> own.update(numbered.session.incarnation.disks()));
             numbered.write.response().complete(response);
         } else if (!again && cause != null) {
             numbered.write.response().completeExceptionally(cause);

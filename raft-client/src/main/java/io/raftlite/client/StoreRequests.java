@@ -58,21 +58,13 @@ final class StoreRequests {
         return ClientRequest.command("DEL " + requirePlainKey(key));
     }
 
-    /** Uses a command if both values are words, because commands are sent together. */
+    /** Both values must be words. */
     static ClientRequest compareAndSet(String key, String expected, String value) {
-        requirePlainKey(key);
-        requireText("expected value", expected);
-        requireText("new value", value);
-        return Keys.isWord(expected) && Keys.isWord(value)
-                ? ClientRequest.command("CAS " + key + " " + expected + " " + value)
-                : compareAndSet(key, Optional.of(expected), value);
+        return ClientRequest.command("CAS " + requirePlainKey(key) + " " + requireText("expected value", expected) + " "
+                + requireText("new value", value));
     }
 
-    static ClientRequest setIfAbsent(String key, String value) {
-        return compareAndSet(requirePlainKey(key), Optional.empty(), requireText("value", value));
-    }
-
-    private static ClientRequest compareAndSet(String key, Optional<String> expected, String value) {
+    static ClientRequest compareAndSet(String key, Optional<String> expected, String value) {
         JsonObject body = Json.of("key", key);
         expected.ifPresent(text -> body.addProperty("expected", text));
         body.addProperty("value", value);
@@ -161,7 +153,7 @@ final class StoreRequests {
     }
 
     /** Returns empty if the key has no value; throws any other rejection. */
-    static Optional<String> nothing(No no) {
+    static <T> Optional<T> nothing(No no) {
         if (no.code().equals("not-found")) {
             return Optional.empty();
         }

@@ -27,6 +27,12 @@ final class StoreValues {
         return isBinary ? Base64.getDecoder().decode(value) : value.getBytes(StandardCharsets.UTF_8);
     }
 
+    static String text(String key, byte[] value) {
+        Content content = Content.of(value);
+        requireText(key, content.isBinary());
+        return content.text();
+    }
+
     /** Refuses to show a binary value to a reader of text. */
     static void requireText(String key, boolean isBinary) {
         if (isBinary) {

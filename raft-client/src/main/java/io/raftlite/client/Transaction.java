@@ -1,18 +1,23 @@
 package io.raftlite.client;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import static io.raftlite.client.StoreRequests.requireKey;
+
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
-import io.raftlite.client.text.Json;
-import io.raftlite.client.text.Keys;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransactionResult;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -33,17 +38,12 @@ import java.util.concurrent.CompletableFuture;
  * no way back to release 1.5. While a member is older or down, that fails with {@link RaftClientException.Refused} and the code {@code conflict}.
  */
 public final class Transaction {
-    private static final String PATH = "/api/v1/txn?binary=true";
-
     private final ClientContext cluster;
     private final KnownIncarnation incarnation;
-    private final JsonArray conditions = new JsonArray();
-    private final JsonArray steps = new JsonArray();
+    private final List<Condition> conditions = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
     private final Set<Lease> used = new LinkedHashSet<>();
     private boolean hasVersion;
-
-    /** Whether it has anything that release 1.5 lacks. */
-    private boolean isExtended;
 
     /** @param incarnation the cluster incarnation of the versions in its conditions */
     Transaction(ClientContext cluster, KnownIncarnation incarnation) {
@@ -53,12 +53,12 @@ public final class Transaction {
 
     /** Requires that a key has this value. */
     public Transaction ifValue(String key, String value) {
-        return with(text(value), condition(key));
+        return with(Condition.ofValue(requireKey(key), text(value)));
     }
 
     /** Requires that a key has these bytes. */
     public Transaction ifBytes(String key, byte[] value) {
-        return with(content(value), condition(key));
+        return with(Condition.ofValue(requireKey(key), content(value)));
     }
 
     private static Content text(String value) {
@@ -69,21 +69,19 @@ public final class Transaction {
         return Content.of(Objects.requireNonNull(value, "value"));
     }
 
-    private Transaction with(Content value, JsonObject part) {
-        part.addProperty(value.field(), value.toString());
-        isExtended |= value.isBinary();
+    private Transaction with(Condition condition) {
+        conditions.add(condition);
         return this;
     }
 
-    private String key(String key) {
-        isExtended |= !Keys.isPlain(StoreRequests.requireKey(key));
-        return key;
+    private Transaction with(Step step) {
+        steps.add(step);
+        return this;
     }
 
     /** Requires that a key has no value. */
     public Transaction ifAbsent(String key) {
-        condition(key).addProperty("absent", true);
-        return this;
+        return with(Condition.ofVersion(requireKey(key), 0));
     }
 
     /**
@@ -94,25 +92,22 @@ public final class Transaction {
      * transactions are for the new cluster. So if threads share the client, begin each transaction before you read.
      */
     public Transaction ifVersion(String key, long version) {
-        condition(key).addProperty("version", version);
         hasVersion = true;
-        return this;
-    }
-
-    private JsonObject condition(String key) {
-        JsonObject condition = Json.of("key", key(key));
-        conditions.add(condition);
-        return condition;
+        return with(Condition.ofVersion(requireKey(key), version));
     }
 
     /** Sets the value of a key, which then belongs to no lease. */
     public Transaction set(String key, String value) {
-        return with(text(value), step("set", key(key)));
+        return set(key, text(value));
+    }
+
+    Transaction set(String key, Content value) {
+        return with(new Step(Action.SET, requireKey(key), value, 0, 0));
     }
 
     /** Like {@link #set(String, String)}, for any bytes. They are copied. */
     public Transaction setBytes(String key, byte[] value) {
-        return with(content(value), step("set", key(key)));
+        return set(key, content(value));
     }
 
     /** Sets the value of a key that expires after this time, 1 second to 365 days, unless it is set again. */
@@ -127,26 +122,22 @@ public final class Transaction {
 
     private Transaction expiring(String key, Content value, Duration ttl) {
         LeaseRenewer.requireTtl(ttl);
-        JsonObject step = step("set", key(key));
-        with(value, step);
-        step.addProperty("ttl", LeaseRenewer.text(ttl));
-        return this;
+        return with(new Step(Action.SET, requireKey(key), value, 0, ttl.toMillis()));
     }
 
     /** Sets the value of a key that is deleted when the lease ends. */
     public Transaction set(String key, String value, Lease lease) {
-        return owned("set", key(key), text(value), lease);
+        return owned(Action.SET, key, text(value), lease);
     }
 
     /** Like {@link #set(String, String, Lease)}, for any bytes. */
     public Transaction setBytes(String key, byte[] value, Lease lease) {
-        return owned("set", key(key), content(value), lease);
+        return owned(Action.SET, key, content(value), lease);
     }
 
     /** Removes a key, if it has a value. */
     public Transaction delete(String key) {
-        step("delete", key(key));
-        return this;
+        return with(Step.delete(requireKey(key)));
     }
 
     /** Removes all keys that begin with a prefix, also those of leases and locks. It cannot be empty: see {@link #deleteAll}. */
@@ -154,22 +145,17 @@ public final class Transaction {
         if (StoreRequests.requireText("prefix", prefix).isEmpty()) {
             throw StoreRequests.invalid("the prefix is empty", "to remove every key: Transaction.deleteAll()");
         }
-        isExtended = true;
-        step("deletePrefix", prefix);
-        return this;
+        return with(Step.of(Action.DELETE_PREFIX, prefix));
     }
 
     /** Removes every key of the store. */
     public Transaction deleteAll() {
-        isExtended = true;
-        step("deletePrefix", "").addProperty("all", true);
-        return this;
+        return with(Step.of(Action.DELETE_PREFIX, ""));
     }
 
     /** Reads a key as it is before the transaction: {@link TransactionResult#value}. */
     public Transaction get(String key) {
-        step("get", key(key));
-        return this;
+        return with(Step.get(requireKey(key)));
     }
 
     /**
@@ -177,21 +163,15 @@ public final class Transaction {
      * with 20 digits, so it comes after all earlier ones.
      */
     public Transaction append(String prefix, String value, Lease lease) {
-        return owned("append", key(prefix), text(value), lease);
+        return owned(Action.APPEND, prefix, text(value), lease);
     }
 
-    private Transaction owned(String verb, String key, Content value, Lease lease) {
-        JsonObject step = step(verb, key);
-        with(value, step);
-        step.addProperty("lease", Objects.requireNonNull(lease, "lease").id());
+    private Transaction owned(Action action, String key, Content value, Lease lease) {
+        long id = HexFormat.fromHexDigitsToLong(
+                Objects.requireNonNull(lease, "lease").id());
+        Step step = new Step(action, requireKey(key), value, id, 0);
         used.add(lease);
-        return this;
-    }
-
-    private JsonObject step(String verb, String key) {
-        JsonObject step = Json.of(verb, key);
-        steps.add(step);
-        return step;
+        return with(step);
     }
 
     /**
@@ -200,33 +180,68 @@ public final class Transaction {
      * transactions; until then it is refused, and nothing changes.
      */
     public CompletableFuture<TransactionResult> submit() {
-        return cluster.calls().begin(this::send, TransactionResult::of);
+        return cluster.calls().begin(this::send, result -> result);
     }
 
-    CompletableFuture<NodeResponse> send() {
+    CompletableFuture<TransactionResult> send() {
         if (steps.isEmpty()) {
             throw StoreRequests.invalid("the transaction has no step", "add one, such as set(key, value)");
         }
-        JsonObject body = new JsonObject();
-        if (!conditions.isEmpty()) {
-            body.add("if", conditions);
+        StoreTransaction transaction = requireValid(new StoreTransaction(conditions, steps));
+        // A step that reads bytes would raise the version, so any other transaction first tries to read text.
+        StoreTransaction first =
+                transaction.reads() > 0 && transaction.isExtended() ? transaction.readingBytes() : transaction;
+        if (used.isEmpty()) {
+            return send(first);
         }
-        body.add("then", steps);
-        ClientRequest keyed =
-                ClientRequest.post(PATH, body).keyed(UUID.randomUUID().toString());
-        ClientRequest request = hasVersion ? keyed.of(incarnation) : keyed;
-        CompletableFuture<?> open =
-                CompletableFuture.allOf(used.stream().map(Lease::opened).toArray(CompletableFuture<?>[]::new));
-        CompletableFuture<NodeResponse> response = open.thenCompose(done -> send(request));
-        return isExtended ? response.exceptionallyCompose(failure -> OlderNodes.explain(failure, cluster)) : response;
+        return CompletableFuture.allOf(used.stream().map(Lease::opened).toArray(CompletableFuture<?>[]::new))
+                .thenCompose(open -> send(first))
+                .whenComplete((result, failure) -> {
+                    if (failure != null
+                            && ClientFutures.toClientException(failure).code().equals(LeaseRenewer.EXPIRED)) {
+                        used.forEach(Lease::renewNow);
+                    }
+                });
     }
 
-    private CompletableFuture<NodeResponse> send(ClientRequest request) {
-        return cluster.leader().send(request).whenComplete((response, failure) -> {
-            if (failure != null
-                    && ClientFutures.toClientException(failure).code().equals(LeaseRenewer.EXPIRED)) {
-                used.forEach(Lease::renewNow);
+    /** Refuses what a node would, with its code. From a node, that code then means that it is older. */
+    private static StoreTransaction requireValid(StoreTransaction transaction) {
+        try {
+            transaction.requireValid();
+            for (Condition condition : transaction.conditions()) {
+                if (!condition.versions().isEmpty() && condition.versions().get(0) < 0) {
+                    throw new IllegalArgumentException("the version of '" + condition.key() + "' cannot be negative");
+                }
             }
-        });
+            return transaction;
+        } catch (IllegalArgumentException invalid) {
+            throw new RaftClientException.InvalidCommand(
+                    String.valueOf(invalid.getMessage()), "malformed", "correct the transaction");
+        }
+    }
+
+    private CompletableFuture<TransactionResult> send(StoreTransaction transaction) {
+        return cluster.commands()
+                .send(bound(ClientRequest.transaction(transaction)), () -> bound(TransactionJson.request(transaction)))
+                .exceptionallyCompose(failure -> transaction.isExtended()
+                        ? OlderNodes.explain(failure, cluster)
+                        : CompletableFuture.failedFuture(failure))
+                .thenCompose(response -> result(transaction, response));
+    }
+
+    private ClientRequest bound(ClientRequest request) {
+        return hasVersion ? request.of(incarnation) : request;
+    }
+
+    private CompletableFuture<TransactionResult> result(StoreTransaction transaction, NodeResponse response) {
+        if (response.done().isEmpty()) {
+            return CompletableFuture.completedFuture(TransactionResult.of(response));
+        }
+        StoreTransactionResult result =
+                StoreTransactionResult.decode(response.done().get().bytes());
+        return result.outcome() == StoreTransactionResult.Outcome.NOT_TEXT
+                ? send(transaction.readingBytes())
+                : CompletableFuture.completedFuture(TransactionResult.of(
+                        transaction.steps(), result, response.done().get()));
     }
 }

@@ -3,6 +3,10 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransactionResult;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -96,6 +100,38 @@ public record TransactionResult(
                         Json.number(json, "term"),
                         deleted(json))
                 : new TransactionResult(false, List.of(), keys(json, NodeResponse.FAILED), 0);
+    }
+
+    static TransactionResult of(List<Step> steps, StoreTransactionResult result, CommandFrames.Done entry) {
+        if (result.outcome() != StoreTransactionResult.Outcome.DONE) {
+            return new TransactionResult(
+                    false,
+                    List.of(),
+                    result.items().stream().map(TransactionResult::found).toList(),
+                    0);
+        }
+        KeyState[] keys = new KeyState[steps.size()];
+        long deleted = 0;
+        for (int i = 0; i < keys.length; i++) {
+            StoreTransactionResult.Item item = result.items().get(i);
+            keys[i] = switch (steps.get(i).action()) {
+                case GET, GET_BYTES -> found(item);
+                case SET, APPEND -> new KeyState(item.key(), Optional.empty(), item.version());
+                case DELETE, DELETE_PREFIX -> {
+                    deleted += item.version();
+                    yield new KeyState(item.key(), Optional.empty(), 0);
+                }
+            };
+        }
+        return new TransactionResult(true, List.of(keys), List.of(), entry.index(), entry.term(), deleted);
+    }
+
+    private static KeyState found(StoreTransactionResult.Item item) {
+        return new KeyState(
+                item.key(),
+                item.value().map(Content::toString),
+                item.version(),
+                item.value().filter(Content::isBinary).isPresent());
     }
 
     private static long deleted(JsonObject json) {

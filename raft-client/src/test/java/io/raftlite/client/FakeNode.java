@@ -152,6 +152,11 @@ public final class FakeNode implements AutoCloseable {
                         + "\"},\"outcome\":\"not-applied\",\"retryable\":true,\"hint\":\"\"}");
     }
 
+    /** Returns the response of release 1.6 to a transaction in a batch. */
+    public static Response unknownFrame() {
+        return problem(400, "malformed", "not-applied", false);
+    }
+
     public static Response broken() {
         return new Response(0, "");
     }
@@ -231,6 +236,12 @@ public final class FakeNode implements AutoCloseable {
     private void responseEach(HttpExchange exchange) throws IOException {
         String pathAndQuery = exchange.getRequestURI().toString();
         String body = read(exchange);
+        List<ByteBuffer> frames = CommandFrames.split(ByteBuffer.wrap(body.getBytes(StandardCharsets.ISO_8859_1)));
+        if (!responses.containsKey(BATCH) && frames.stream().allMatch(frame -> frame.get(0) > 1)) {
+            // Like release 1.6, so that tests can script transactions and listings as JSON.
+            response(exchange, each(frames.stream().map(frame -> unknownFrame()).toArray(Response[]::new)));
+            return;
+        }
         note(exchange, pathAndQuery, body);
         List<Command> commands = commands(body.getBytes(StandardCharsets.ISO_8859_1));
         commands.forEach(
@@ -268,7 +279,7 @@ public final class FakeNode implements AutoCloseable {
         ByteBuffer in = ByteBuffer.wrap(batch);
         while (in.hasRemaining()) {
             int end = in.getInt() + in.position();
-            boolean isNumbered = in.get() == 1;
+            boolean isNumbered = in.get() % 2 == 1;
             long session = isNumbered ? in.getLong() : 0;
             long sequence = isNumbered ? in.getLong() : 0;
             long seen = isNumbered ? in.getLong() : 0;

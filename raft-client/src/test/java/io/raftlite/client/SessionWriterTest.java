@@ -431,6 +431,49 @@ class SessionWriterTest {
         assertThat(places(first)).doesNotHaveDuplicates().hasSize(200);
     }
 
+    @Test
+    void clients_of_one_group_share_a_session_that_outlives_each_of_them() {
+        first.on("/groups/a/api/v1/sessions", new FakeNode.Response(200, "{\"session\":5}"))
+                .on("/groups/a/api/v1/submit-batch", FakeNode.each(ok("OK", 7, 2)));
+
+        try (RaftClient client = client(first.url())) {
+            for (int i = 0; i < 3; i++) {
+                try (RaftClient group = client.group("a")) {
+                    group.set("x", "1").join();
+                }
+            }
+        }
+
+        assertThat(first.received("/groups/a/api/v1/sessions")).hasSize(1);
+    }
+
+    @Test
+    void closing_the_client_of_a_group_fails_only_its_own_writes() {
+        first.silentFor("/groups/a/api/v1/sessions");
+        RaftClient client = client(first.url());
+        RaftClient group = client.group("a");
+        CompletableFuture<Applied> own = group.set("x", "1");
+        CompletableFuture<Applied> other = client.group("a").set("x", "2");
+
+        group.close();
+        assertThat(own).isCompletedExceptionally();
+        assertThat(other).isNotDone();
+
+        client.close();
+        assertThat(other).isCompletedExceptionally();
+    }
+
+    @Test
+    void more_transactions_than_texts_may_wait() {
+        first.silentFor("/api/v1/sessions");
+
+        try (RaftClient client = client(first.url())) {
+            for (int i = 0; i < 2 * SessionWriter.MAX_WAITING; i++) {
+                assertThat(client.set("a b", "1")).isNotDone();
+            }
+        }
+    }
+
     private static SessionWriter writer(Held cluster) {
         return writer(cluster, Duration.ZERO);
     }

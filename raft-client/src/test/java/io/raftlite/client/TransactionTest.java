@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class TransactionTest {
     private static final String PATH = "/api/v1/txn";
+    private static final String BATCH = "/api/v1/submit-batch";
     private static final Response DONE = new Response(
             200,
             "{\"success\":true,\"results\":[{\"key\":\"a\",\"version\":41},{\"key\":\"d\",\"deleted\":true},"
@@ -104,6 +105,34 @@ class TransactionTest {
                         .isDone())
                 .isTrue();
         assertThat(node.incarnations()).containsExactly("a b", "a b", "x y");
+    }
+
+    @Test
+    void a_session_of_the_new_cluster_does_not_carry_a_version_of_the_old_one() {
+        node.on("/api/v1/kv", new Response(200, "{\"items\":[]}").ofDisks("a b"))
+                .on("/api/v1/sessions", new Response(200, "{\"session\":12}").ofDisks("x y"))
+                .on(BATCH, broken())
+                .on(PATH, DONE.ofDisks("x y"));
+        client.scan("", "", 1).join();
+
+        assertThatThrownBy(client.transaction().ifVersion("c", 17).set("c", "1").submit()::join)
+                .hasCauseInstanceOf(Refused.class)
+                .hasMessageContaining("another cluster");
+        assertThat(node.received(BATCH)).isEmpty();
+    }
+
+    @Test
+    void a_frame_that_may_have_been_applied_does_not_fall_back_to_a_key() {
+        node.on(
+                        BATCH,
+                        broken(),
+                        FakeNode.each(FakeNode.unknownFrame()),
+                        problem(403, "forbidden", "not-applied", false))
+                .on(PATH, DONE);
+
+        assertThatThrownBy(client.transaction().set("a", "1").submit()::join)
+                .hasCauseInstanceOf(RaftClientException.OutcomeUnknown.class);
+        assertThat(node.received(PATH)).isEmpty();
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * <pre>
  *   u32      length of what follows in this frame
- *   command  u8 0, or 1 for one in a session: then u64 session, u64 sequence, u64 seen
+ *   command  u8 twice the ordinal of its {@link Kind}, plus 1 in a session: then u64 session, u64 sequence, u64 seen
  *            the command's bytes
  *   result   u8 0, or 1 for a repeated command with its first result: then u64 index, u64 term, the result's bytes
  *            u8 2: then the document of a problem
@@ -23,7 +23,10 @@ public final class CommandFrames {
     public static final String CONTENT_TYPE = "application/vnd.raft-lite.batch";
     public static final int MAX_COMMANDS = 1_024;
 
-    private static final byte ALONE = 0;
+    /** The most transactions in a batch that both read and write. Each result may have 1 MiB, and a node cannot refuse it afterwards. */
+    public static final int MAX_READING_WRITES = 8;
+
+    private static final Kind[] KINDS = Kind.values();
     private static final byte IN_SESSION = 1;
     private static final byte DONE = 0;
     private static final byte REPLAYED = 1;
@@ -34,8 +37,18 @@ public final class CommandFrames {
 
     private static final int SESSION_BYTES = 3 * Long.BYTES;
 
+    /** What the bytes of a frame are. A node before release 1.7 refuses all but the first kind as {@code malformed}. */
+    public enum Kind {
+        /** A command or query of any state machine; for the store, a text. */
+        PLAIN,
+        /** A {@link StoreTransaction}, whose result is a {@link StoreTransactionResult}. */
+        TRANSACTION,
+        /** A key of the store, whose result is the bytes of its value. */
+        KEY
+    }
+
     /** A command or a query, and its position if it is in a session. */
-    public record Command(ByteBuffer bytes, Optional<Position> position) {}
+    public record Command(Kind kind, ByteBuffer bytes, Optional<Position> position) {}
 
     /** How a command has ended. */
     public sealed interface Result {}
@@ -54,16 +67,29 @@ public final class CommandFrames {
 
     /** Returns the frame of a command without a session. It does not change the buffer's position. */
     public static byte[] command(ByteBuffer command) {
+        return command(Kind.PLAIN, command);
+    }
+
+    public static byte[] command(Kind kind, ByteBuffer command) {
         byte[] frame = new byte[HEAD_BYTES + command.remaining()];
-        ByteBuffer.wrap(frame).putInt(frame.length - Integer.BYTES).put(ALONE).put(command.duplicate());
+        ByteBuffer.wrap(frame)
+                .putInt(frame.length - Integer.BYTES)
+                .put((byte) (2 * kind.ordinal()))
+                .put(command.duplicate());
         return frame;
+    }
+
+    /** Returns the kind of a frame that {@link #command} or {@link #inSession} has returned. */
+    public static Kind kindOf(byte[] frame) {
+        return KINDS[frame[Integer.BYTES] / 2];
     }
 
     /** Adds a position to a frame that {@link #command} has returned. */
     public static byte[] inSession(byte[] alone, Position position) {
         byte[] frame = new byte[alone.length + SESSION_BYTES];
-        ByteBuffer out =
-                ByteBuffer.wrap(frame).putInt(frame.length - Integer.BYTES).put(IN_SESSION);
+        ByteBuffer out = ByteBuffer.wrap(frame)
+                .putInt(frame.length - Integer.BYTES)
+                .put((byte) (alone[Integer.BYTES] | IN_SESSION));
         out.putLong(position.session()).putLong(position.sequence()).putLong(position.seen());
         out.put(alone, HEAD_BYTES, alone.length - HEAD_BYTES);
         return frame;
@@ -132,14 +158,14 @@ public final class CommandFrames {
     public static Command readCommand(ByteBuffer frame) {
         ByteBuffer rest = frame.duplicate();
         byte kind = rest.get();
-        if (kind == ALONE) {
-            return new Command(rest.slice(), Optional.empty());
-        }
-        if (kind != IN_SESSION || rest.remaining() < SESSION_BYTES) {
+        boolean isInSession = (kind & IN_SESSION) != 0;
+        if (kind < 0 || kind / 2 >= KINDS.length || (isInSession && rest.remaining() < SESSION_BYTES)) {
             throw unreadable(kind);
         }
-        Position position = new Position(rest.getLong(), rest.getLong(), rest.getLong());
-        return new Command(rest.slice(), Optional.of(position));
+        Optional<Position> position = isInSession
+                ? Optional.of(new Position(rest.getLong(), rest.getLong(), rest.getLong()))
+                : Optional.empty();
+        return new Command(KINDS[kind / 2], rest.slice(), position);
     }
 
     /**

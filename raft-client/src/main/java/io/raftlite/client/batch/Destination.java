@@ -73,14 +73,17 @@ public final class Destination {
     List<Attempt> take(int maxBytes) {
         List<Attempt> batch = new ArrayList<>();
         int bytes = 0;
+        int readingWrites = 0;
         Optional<KnownIncarnation> incarnation = Optional.empty();
         while (!waiting.isEmpty() && batch.size() < CommandFrames.MAX_COMMANDS) {
             ClientRequest next = waiting.element().request();
             bytes += next.length();
+            readingWrites += next.content().orElseThrow().isReadingWrite() ? 1 : 0;
             boolean isForAnother = incarnation.isPresent()
                     && next.incarnation().isPresent()
                     && !next.incarnation().equals(incarnation);
-            if (!batch.isEmpty() && (bytes > maxBytes || isForAnother)) {
+            if (!batch.isEmpty()
+                    && (bytes > maxBytes || readingWrites > CommandFrames.MAX_READING_WRITES || isForAnother)) {
                 break;
             }
             incarnation = incarnation.or(next::incarnation);

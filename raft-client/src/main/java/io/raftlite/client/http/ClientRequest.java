@@ -9,6 +9,7 @@ import io.raftlite.protocol.ClusterResponse;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.SessionWindow;
+import io.raftlite.protocol.StoreTransaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -96,7 +97,8 @@ public record ClientRequest(
     /** Adds the session and the sequence number to a command. */
     public ClientRequest inSession(SessionWindow.Position position) {
         byte[] frame = CommandFrames.inSession(content.orElseThrow().bytes(), position);
-        Optional<RequestContent> numbered = Optional.of(new RequestContent(CommandFrames.CONTENT_TYPE, frame));
+        Optional<RequestContent> numbered =
+                Optional.of(RequestContent.ofFrame(frame, content.get().isReadingWrite()));
         return new ClientRequest(pathAndQuery, numbered, true, "", true, incarnation);
     }
 
@@ -189,6 +191,27 @@ public record ClientRequest(
         return new ClientRequest(BATCH, Optional.of(RequestContent.frame(ByteBuffer.wrap(command))), true);
     }
 
+    /** Creates a transaction for a batch. One that only reads needs no session, which a reader's token could not open. */
+    public static ClientRequest transaction(StoreTransaction transaction) {
+        boolean onlyReads = transaction.reads() == transaction.steps().size();
+        byte[] frame = CommandFrames.command(CommandFrames.Kind.TRANSACTION, transaction.encoded());
+        ClientRequest request = new ClientRequest(
+                BATCH, Optional.of(RequestContent.ofFrame(frame, !onlyReads && transaction.reads() > 0)), true);
+        return onlyReads ? request.repeatable() : request;
+    }
+
+    /** Creates a read of any key's bytes for a batch. */
+    public static ClientRequest value(String key) {
+        byte[] frame =
+                CommandFrames.command(CommandFrames.Kind.KEY, ByteBuffer.wrap(key.getBytes(StandardCharsets.UTF_8)));
+        return new ClientRequest(BATCH, Optional.of(RequestContent.ofFrame(frame, false)), false);
+    }
+
+    /** Returns whether this is a frame that a node before release 1.7 refuses. */
+    public boolean isStoreFrame() {
+        return isBatchable() && CommandFrames.kindOf(content.orElseThrow().bytes()) != CommandFrames.Kind.PLAIN;
+    }
+
     /** Creates a command for any state machine. */
     public static ClientRequest command(ByteBuffer command) {
         return new ClientRequest(MACHINE_SUBMIT, Optional.of(RequestContent.frame(command)), true);
@@ -234,7 +257,7 @@ public record ClientRequest(
 
     public static ClientRequest put(String path, JsonObject body) {
         RequestContent content =
-                new RequestContent(RequestContent.JSON, body.toString().getBytes(StandardCharsets.UTF_8), "PUT");
+                new RequestContent(RequestContent.JSON, body.toString().getBytes(StandardCharsets.UTF_8), "PUT", false);
         return new ClientRequest(path, Optional.of(content), true).repeatable();
     }
 

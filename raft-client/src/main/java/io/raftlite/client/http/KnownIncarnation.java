@@ -59,7 +59,8 @@ public final class KnownIncarnation {
         }
     }
 
-    private boolean isSameCluster(String now) {
+    /** Returns whether these disk ids are of this incarnation, or this one is not known yet. */
+    public boolean isSameCluster(String now) {
         return !isKnown() || now.equals(disks) || !Collections.disjoint(split(now), split(disks));
     }
 

@@ -24,6 +24,9 @@ final class MachineBatch extends BatchRequest {
         super(gateway, request, new FramedBatchFormat());
         for (ByteBuffer frame : CommandFrames.split(request.body())) {
             CommandFrames.Command command = CommandFrames.readCommand(frame);
+            if (command.kind() != CommandFrames.Kind.PLAIN) {
+                throw new IllegalArgumentException("the frame has a kind that only the key-value store takes");
+            }
             commands.add(new Framed(command.bytes(), FramedBatchFormat.origin(command)));
         }
         if (commands.isEmpty()) {

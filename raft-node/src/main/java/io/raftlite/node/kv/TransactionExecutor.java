@@ -39,15 +39,15 @@ final class TransactionExecutor {
                 return new StoreTransactionResult(Outcome.LEASE_EXPIRED, List.of(lease));
             }
         }
+        List<String> wanted = new ArrayList<>();
         for (Step step : transaction.steps()) {
+            if (step.action().isRead()) {
+                wanted.add(step.key());
+            }
             if (step.action() == Action.GET && keys.isBinary(step.key())) {
                 return new StoreTransactionResult(Outcome.NOT_TEXT, List.of(withoutValue(step.key(), keys)));
             }
         }
-        List<String> wanted = transaction.steps().stream()
-                .filter(step -> step.action().isRead())
-                .map(Step::key)
-                .toList();
         Optional<List<Item>> read = read(wanted, keys);
         if (read.isEmpty()) {
             return new StoreTransactionResult(Outcome.TOO_LARGE, List.of());

@@ -194,8 +194,7 @@ final class StoreHandlers {
     private CompletableFuture<ApiResponse> getKey(ApiRequest request) {
         String key = key(request, TokenRole.READ);
         EtagCondition condition = request.condition();
-        onRead.accept(key);
-        return gateway.query(request, Scan.of(key).encoded(), applied -> {
+        return gateway.query(request, beginRead(key), applied -> {
             Optional<Page.Item> item =
                     Page.decode(applied.result()).items().stream().findFirst();
             long version = item.map(Page.Item::version).orElse(0L);
@@ -209,8 +208,14 @@ final class StoreHandlers {
         });
     }
 
+    /** Counts the read of a key, and returns the query, whose result is a {@link Page}. */
+    ByteBuffer beginRead(String key) {
+        onRead.accept(key);
+        return Scan.of(key).encoded();
+    }
+
     /** The usual hint is a text command, which takes only a key of one word. */
-    private ApiResponse missing(String key) {
+    ApiResponse missing(String key) {
         String detail = "the key '" + key + "' has no value";
         return StoreTransaction.isTextCommandKey(key)
                 ? Problem.NOT_FOUND.response(detail, members, key)

@@ -6,40 +6,59 @@ import io.raftlite.node.api.FramedBatchFormat;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.CallRequest;
+import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.Problem;
+import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.Command;
+import io.raftlite.node.kv.CommandKind;
+import io.raftlite.node.kv.Page;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransaction.Test;
+import io.raftlite.protocol.StoreTransactionResult;
+import io.raftlite.protocol.StoreTransactionResult.Item;
+import io.raftlite.protocol.StoreTransactionResult.Outcome;
+import io.raftlite.protocol.Utf8;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** A batch for the store, as {@link CommandFrames} or as {@link NdjsonBatchFormat}. The results are the texts of its replies. */
+/** A batch for the store, as {@link CommandFrames} or as {@link NdjsonBatchFormat}. It has texts, transactions, and reads of bytes. */
 final class SubmitBatch extends BatchRequest {
     private final StoreHandlers handlers;
     private final StoreWrites writes;
     private final boolean isFrames;
-    /** The text of the command at each position. */
-    private final List<ByteBuffer> texts = new ArrayList<>();
+    /** The command at each position, unless it is refused. */
+    private final List<@Nullable SubmitBody> bodies = new ArrayList<>();
 
     private final List<Read> reads = new ArrayList<>();
     private final BitSet isRead = new BitSet();
+    private int readingWrites;
 
-    /** A GET in the batch; {@code ask} is its position among the {@link #callRequests}. */
-    private record Read(ByteBuffer text, ByteBuffer query, int ask) {}
+    /** A read of one key; {@code call} is its position among the {@link #callRequests}. */
+    private record Read(SubmitBody body, String key, int call) {}
 
     SubmitBatch(Gateway gateway, ApiRequest request, StoreHandlers handlers, StoreWrites writes) {
         super(
@@ -57,18 +76,18 @@ final class SubmitBatch extends BatchRequest {
 
     CompletableFuture<ApiResponse> submit() {
         Consistency consistency = request.consistency();
-        texts.addAll(isFrames ? CommandFrames.split(request.body()) : NdjsonBatchFormat.cut(request.body()));
-        if (texts.isEmpty()) {
+        List<ByteBuffer> parts = isFrames ? CommandFrames.split(request.body()) : NdjsonBatchFormat.cut(request.body());
+        if (parts.isEmpty()) {
             throw new IllegalArgumentException(
                     "a batch needs at least one command, each a line of JSON like {\"command\":\"SET x=100\"}");
         }
-        for (int position = 0; position < texts.size(); position++) {
+        for (ByteBuffer part : parts) {
             try {
-                SubmitBody body =
-                        isFrames ? SubmitBody.ofFrame(texts.get(position)) : SubmitBody.parse(texts.get(position));
-                texts.set(position, body.data());
-                add(position, body, consistency);
+                SubmitBody body = isFrames ? SubmitBody.ofFrame(part) : SubmitBody.parse(part);
+                add(body, consistency);
+                bodies.add(body);
             } catch (IllegalArgumentException wrong) {
+                bodies.add(null);
                 refuse(Problem.ofInvalid(wrong, gateway.members()));
             }
         }
@@ -79,45 +98,134 @@ final class SubmitBatch extends BatchRequest {
         return submit(hasWrites);
     }
 
-    private void add(int position, SubmitBody body, Consistency consistency) {
-        ByteBuffer text = body.data();
-        Optional<ApiResponse> refusal = gateway.tooLarge(text);
-        if (refusal.isEmpty()) {
-            Optional<Command> get = body.admit(request.sender().rights());
-            if (get.isPresent()) {
-                ByteBuffer query = Query.of(get.get());
-                isRead.set(position);
-                reads.add(new Read(text, query, callRequests.size()));
-                callRequests.add(CallRequest.query(query, consistency, addQuery()));
-                return;
-            }
-            refusal = writes.refusal(request.sender().rights(), text);
+    private void add(SubmitBody body, Consistency consistency) {
+        Optional<ApiResponse> tooLarge = gateway.tooLarge(body.data());
+        if (tooLarge.isPresent()) {
+            refuse(tooLarge.get());
+            return;
         }
-        if (refusal.isPresent()) {
-            refuse(refusal.get());
-        } else {
-            CompletableFuture<Applied> result = writes.logged(request.sender(), text, new CompletableFuture<>());
-            callRequests.add(CallRequest.command(text, body.origin(), add(result, StoreWrites::withoutText)));
+        AccessRights rights = request.sender().rights();
+        switch (body.kind()) {
+            case PLAIN -> {
+                Optional<Command> get = body.admit(rights);
+                if (get.isPresent()) {
+                    addRead(body, get.get().keys().get(0), Query.of(get.get()), consistency);
+                } else {
+                    addWrite(body, StoreWrites::withoutText);
+                }
+            }
+            case TRANSACTION -> addTransaction(body, rights);
+            case KEY -> {
+                String key = key(body);
+                rights.requireKey(TokenRole.READ, key);
+                addRead(body, key, handlers.beginRead(key), consistency);
+            }
         }
     }
 
-    /** Sends the queries for keys that the batch may also change through the log, so that they see its writes in order. */
+    private void addTransaction(SubmitBody body, AccessRights rights) {
+        StoreTransaction transaction = StoreTransaction.decode(body.data());
+        // Otherwise a reader could raise the version by the kind alone.
+        if (CommandKind.of(body.data()) == CommandKind.EXTENDED_TRANSACTION && !transaction.isExtended()) {
+            throw new IllegalArgumentException("the transaction does not need its kind");
+        }
+        TransactionHandlers.admit(rights, transaction, writes);
+        if (transaction.reads() == transaction.steps().size()) {
+            addWrite(body, BatchResults.REFUSE_QUERY);
+        } else if (transaction.reads() > 0 && ++readingWrites > CommandFrames.MAX_READING_WRITES) {
+            refuse(Problem.OVERLOADED.response(BatchResults.TOO_LARGE, gateway.members()));
+        } else {
+            addWrite(body, SubmitBatch::withoutValues);
+        }
+    }
+
+    private static String key(SubmitBody body) {
+        try {
+            return StoreTransaction.requireKey(Utf8.decode(body.data()));
+        } catch (CharacterCodingException notText) {
+            throw new IllegalArgumentException("a key must be text in UTF-8", notText);
+        }
+    }
+
+    private void addRead(SubmitBody body, String key, ByteBuffer query, Consistency consistency) {
+        isRead.set(bodies.size());
+        reads.add(new Read(body, key, callRequests.size()));
+        callRequests.add(CallRequest.query(query, consistency, addQuery()));
+    }
+
+    private void addWrite(SubmitBody body, UnaryOperator<Applied> onNoMemory) {
+        Optional<ApiResponse> refusal = writes.refusal(request.sender().rights(), body.data());
+        if (refusal.isPresent()) {
+            refuse(refusal.get());
+        } else {
+            CompletableFuture<Applied> result = writes.logged(request.sender(), body.data(), new CompletableFuture<>());
+            callRequests.add(CallRequest.command(body.data(), body.origin(), add(result, onNoMemory)));
+        }
+    }
+
+    /** Drops the values of failed conditions, as the store does if they are too large. A retry might not get values that were read, so they stay. */
+    private static Applied withoutValues(Applied applied) {
+        StoreTransactionResult result = transactionResult(applied)
+                .filter(known -> known.outcome() == Outcome.COMPARE_FAILED)
+                .orElse(null);
+        if (result == null) {
+            return applied;
+        }
+        List<Item> keys = result.items().stream()
+                .map(item -> new Item(item.key(), item.version(), Optional.empty()))
+                .toList();
+        return new Applied(
+                new StoreTransactionResult(result.outcome(), keys).encode(),
+                applied.index(),
+                applied.term(),
+                applied.replayed());
+    }
+
+    private static Optional<StoreTransactionResult> transactionResult(Applied applied) {
+        return Optional.of(applied.result())
+                .filter(StoreTransactionResult::isTransactionResult)
+                .map(StoreTransactionResult::decode);
+    }
+
+    /** Sends the reads of keys that the batch may also change through the log, so that they see its writes in order. */
     private void orderReadsAmongWrites() {
-        // A batch has few queries, but its commands may name millions of keys.
-        Set<ByteBuffer> unchanged = reads.stream().map(Read::query).collect(Collectors.toCollection(HashSet::new));
-        for (CallRequest ask : callRequests) {
-            if (ask.call() instanceof Call.Submit write) {
-                changedKeys(write.command()).forEach(key -> unchanged.remove(Query.get(key)));
+        // A batch has few reads, but its commands may name millions of keys.
+        Set<String> unchanged = reads.stream().map(Read::key).collect(Collectors.toCollection(HashSet::new));
+        for (CallRequest one : callRequests) {
+            if (one.call() instanceof Call.Submit write) {
+                removeChanged(write.command(), unchanged);
             }
         }
         for (Read read : reads) {
-            if (!unchanged.contains(read.query)) {
+            if (!unchanged.contains(read.key)) {
+                ByteBuffer command =
+                        read.body.kind() == CommandFrames.Kind.KEY ? loggedRead(read.key) : read.body.data();
                 callRequests.set(
-                        read.ask,
+                        read.call,
                         CallRequest.command(
-                                read.text,
+                                command,
                                 new Origin.Anonymous(),
-                                callRequests.get(read.ask).result()));
+                                callRequests.get(read.call).result()));
+            }
+        }
+    }
+
+    /** A step that reads bytes would raise the store's version. A condition that never holds returns the value too. */
+    private static ByteBuffer loggedRead(String key) {
+        return new StoreTransaction(List.of(new Condition(key, Test.VERSION, Content.EMPTY, List.of())), List.of())
+                .encoded();
+    }
+
+    private static void removeChanged(ByteBuffer command, Set<String> keys) {
+        if (!CommandKind.isTransaction(command)) {
+            changedKeys(command).forEach(keys::remove);
+            return;
+        }
+        for (Step step : StoreTransaction.decode(command).steps()) {
+            if (step.action() == Action.DELETE_PREFIX) {
+                keys.removeIf(key -> key.startsWith(step.key()));
+            } else if (!step.action().isRead()) {
+                keys.remove(step.key());
             }
         }
     }
@@ -136,8 +244,43 @@ final class SubmitBatch extends BatchRequest {
             format.problem(Problem.OVERLOADED.response(BatchResults.TOO_LARGE, gateway.members()));
             return;
         }
+        SubmitBody body = Objects.requireNonNull(bodies.get(position));
+        switch (body.kind()) {
+            case PLAIN -> writeReply(body, applied);
+            case TRANSACTION -> writeTransaction(applied);
+            case KEY -> writeValue(body, applied);
+        }
+    }
+
+    private void writeTransaction(Applied applied) {
+        StoreTransactionResult result = transactionResult(applied).orElse(null);
+        if (result == null) {
+            format.problem(Problem.INVALID_COMMAND.response(
+                    "this number of the session was used for another command before; nothing was done",
+                    gateway.members()));
+        } else if (result.outcome() == Outcome.LEASE_EXPIRED || result.outcome() == Outcome.TOO_LARGE) {
+            format.problem(TransactionHandlers.refusal(result, gateway.members()));
+        } else {
+            format.done(applied.result(), applied);
+        }
+    }
+
+    private void writeValue(SubmitBody body, Applied applied) {
+        Optional<Content> value = transactionResult(applied)
+                .map(logged -> logged.items().get(0).value())
+                .orElseGet(() -> Page.decode(applied.result()).items().stream()
+                        .findFirst()
+                        .map(Page.Item::value));
+        if (value.isPresent()) {
+            format.done(ByteBuffer.wrap(value.get().bytes()), applied);
+        } else {
+            format.problem(handlers.missing(key(body)));
+        }
+    }
+
+    private void writeReply(SubmitBody body, Applied applied) {
         Reply reply = Reply.decode(applied.result());
-        Optional<ApiResponse> refusal = handlers.refusal(reply, texts.get(position));
+        Optional<ApiResponse> refusal = handlers.refusal(reply, body.data());
         if (refusal.isPresent()) {
             format.problem(refusal.get());
         } else {

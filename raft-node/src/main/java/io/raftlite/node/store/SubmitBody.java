@@ -19,7 +19,7 @@ import java.util.Optional;
  * The body of a submit: {@code {"command":"SET x=100"}}, or {@code {"data":"…"}} with the base64 of any bytes; within a
  * session also {@code "session"}, {@code "sequence"} and {@code "seen"}.
  */
-record SubmitBody(ByteBuffer data, Origin origin) {
+record SubmitBody(CommandFrames.Kind kind, ByteBuffer data, Origin origin) {
     private static final String FORM = "the body must be a JSON object like {\"command\":\"SET x=100\"}";
 
     private static final byte[] START = "{\"command\":\"".getBytes(StandardCharsets.US_ASCII);
@@ -34,9 +34,13 @@ record SubmitBody(ByteBuffer data, Origin origin) {
             "sequence", JsonBody.Kind.NUMBER,
             "seen", JsonBody.Kind.NUMBER);
 
+    SubmitBody(ByteBuffer data, Origin origin) {
+        this(CommandFrames.Kind.PLAIN, data, origin);
+    }
+
     static SubmitBody ofFrame(ByteBuffer frame) {
         CommandFrames.Command command = CommandFrames.readCommand(frame);
-        return new SubmitBody(command.bytes(), FramedBatchFormat.origin(command));
+        return new SubmitBody(command.kind(), command.bytes(), FramedBatchFormat.origin(command));
     }
 
     /** Returns the command, if it is a query. */

@@ -40,17 +40,18 @@ final class TransactionHandlers {
 
     private CompletableFuture<ApiResponse> submit(ApiRequest request) {
         StoreTransaction transaction = TransactionBody.parse(request.body());
-        StorePermissions.requireTransaction(request.sender().rights(), transaction);
-        if (transaction.isExtended() && !writes.hasRisen()) {
-            requireRightToRaise(request.sender().rights());
-        }
+        admit(request.sender().rights(), transaction, writes);
         boolean readsBytes = request.has(Parameter.BINARY) && transaction.isExtended();
         return submit(request, readsBytes ? transaction.readingBytes() : transaction, request.origin());
     }
 
-    /** A transaction raises the version even if it only reads, and that cannot be undone. */
-    private static void requireRightToRaise(AccessRights rights) {
-        if (rights.prefixes(TokenRole.WRITE).isEmpty()) {
+    /** Refuses a transaction that its sender may not submit. It raises the version even if it only reads, and that cannot be undone. */
+    static void admit(AccessRights rights, StoreTransaction transaction, StoreWrites writes) {
+        StorePermissions.requireTransaction(rights, transaction);
+        if (!rights.isForAllKeys(TokenRole.WRITE)
+                && rights.prefixes(TokenRole.WRITE).isEmpty()
+                && transaction.isExtended()
+                && !writes.hasRisen()) {
             throw new ProblemException(
                     Problem.FORBIDDEN,
                     "'" + rights.name() + "' can only read, and this transaction would raise the store to version 4;"

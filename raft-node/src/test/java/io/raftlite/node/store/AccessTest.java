@@ -1,12 +1,15 @@
 package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonParser;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.api.NodeApi;
@@ -54,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Who may do what with tokens, at a leader, at a follower, and at a node with pages of an application. */
@@ -138,6 +142,49 @@ class AccessTest {
                 api.handleRequest(exchange);
             }
         };
+    }
+
+    private static RaftClient client(String token, boolean sessions) {
+        return RaftClient.builder()
+                .endpoints(List.of(
+                        URI.create("http://localhost:" + follower.config().port())))
+                .token(TOKENS.get(token))
+                .sessions(sessions)
+                .timeout(LIMIT)
+                .build();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void transactions_and_bytes_need_the_same_rights_in_a_batch_as_alone(boolean sessions) {
+        try (RaftClient two = client("two", sessions);
+                RaftClient reader = client("read", sessions)) {
+            assertThat(two.transaction()
+                            .ifAbsent("shared/none")
+                            .set("app/framed", "1")
+                            .submit()
+                            .join()
+                            .isDone())
+                    .isTrue();
+            assertThat(reader.transaction().get("app/framed").submit().join().value("app/framed"))
+                    .contains("1");
+            assertThat(reader.getBytes("app/framed").join()).isPresent();
+            assertThat(List.of(
+                            two.getBytes("other"),
+                            two.setIfAbsent("shared/x", "1"),
+                            two.transaction()
+                                    .ifAbsent("other")
+                                    .delete("app/framed")
+                                    .submit(),
+                            two.transaction().get("other").submit(),
+                            two.transaction().deleteAll().submit(),
+                            reader.transaction().delete("app/framed").submit()))
+                    .allSatisfy(call -> assertThatThrownBy(call::join)
+                            .cause()
+                            .isInstanceOfSatisfying(
+                                    RaftClientException.Refused.class,
+                                    refusal -> assertThat(refusal.code()).isEqualTo("forbidden")));
+        }
     }
 
     @AfterAll

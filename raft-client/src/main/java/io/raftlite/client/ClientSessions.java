@@ -1,0 +1,99 @@
+package io.raftlite.client;
+
+import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.common.Durations;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The session and the known leader of a client, and of each of its groups. All clients of one group share them, because a program may create
+ * one for each call, and a token can have only so many sessions. Thread-safe.
+ */
+final class ClientSessions {
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Beyond this, the group that was asked for least recently is forgotten; its clients keep their session. */
+    private static final int MAX_GROUPS = 10_000;
+
+    private record Shared(Endpoints endpoints, Optional<SessionWriter> session) {}
+
+    private final ClientSettings settings;
+    private final BatchCaller connections;
+    private final Shared own;
+    private final Map<String, Shared> groups = new LinkedHashMap<>(16, 0.75f, true);
+
+    ClientSessions(ClientSettings settings, Endpoints endpoints, BatchCaller connections) {
+        this.settings = settings;
+        this.connections = connections;
+        this.own = share(endpoints, connections);
+    }
+
+    /** Returns the context of the client that owns the connections. */
+    ClientContext ofOwner() {
+        return context(own, connections);
+    }
+
+    /** Returns the context for a new client of a group. */
+    synchronized ClientContext ofGroup(String name) {
+        Shared group = groups.computeIfAbsent(name, absent -> {
+            Endpoints endpoints = own.endpoints.ofGroup(settings.endpoints().stream()
+                    .map(node -> Endpoint.group(node, name))
+                    .toList());
+            return share(endpoints, connections.sharedBy(endpoints));
+        });
+        if (groups.size() > MAX_GROUPS) {
+            groups.remove(groups.keySet().iterator().next());
+        }
+        return context(group, connections.sharedBy(group.endpoints));
+    }
+
+    private Shared share(Endpoints endpoints, BatchCaller batches) {
+        return new Shared(
+                endpoints,
+                settings.sessions()
+                        ? Optional.of(new SessionWriter(
+                                leader(endpoints, batches)::send,
+                                batches.caller()::later,
+                                settings.timeout(),
+                                settings.maxBlock(),
+                                settings.listener()))
+                        : Optional.empty());
+    }
+
+    private ClientContext context(Shared shared, BatchCaller batches) {
+        LeaderCaller leader = leader(shared.endpoints, batches);
+        return new ClientContext(
+                batches.caller(),
+                shared.endpoints,
+                leader,
+                new CommandSender(leader, shared.session, batches.caller()::isClosed),
+                new ClientFutures(settings.executor(), batches.caller()::isClosed, settings.meter()),
+                settings.timeout());
+    }
+
+    private LeaderCaller leader(Endpoints endpoints, BatchCaller batches) {
+        // There must be time for another attempt.
+        Duration attemptTimeout = Durations.min(
+                settings.attemptTimeout().orElse(ATTEMPT_TIMEOUT),
+                settings.timeout().multipliedBy(3).dividedBy(4));
+        return new LeaderCaller(batches, endpoints, settings.timeout(), attemptTimeout, settings.maxBlock());
+    }
+
+    /** Fails the waiting requests of a client, and those of all groups if it is the owner. */
+    void close(ClientContext client) {
+        if (client.caller() == connections.caller()) {
+            own.session.ifPresent(SessionWriter::close);
+            allGroups().forEach(group -> group.session.ifPresent(SessionWriter::close));
+        }
+        client.commands().close();
+    }
+
+    private synchronized List<Shared> allGroups() {
+        return List.copyOf(groups.values());
+    }
+}
