@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -175,10 +176,7 @@ public final class ApiDispatcher implements HttpHandler {
         BodyReader reader = new BodyReader(exchange, maxBytes, requestMemory, new BodyReader.Sink() {
             @Override
             public void body(byte[] body) {
-                exchange.dispatch(
-                        SameThreadExecutor.INSTANCE,
-                        () -> sendWhenComplete(
-                                exchange, responseMemory, handle(exchange, route, body, Optional.empty())));
+                exchange.dispatch(SameThreadExecutor.INSTANCE, () -> respond(exchange, responseMemory, route, body));
             }
 
             @Override
@@ -200,6 +198,24 @@ public final class ApiDispatcher implements HttpHandler {
             }
         });
         reader.read(MAX_BODY_SECONDS);
+    }
+
+    private void respond(HttpServerExchange exchange, ByteBudget.Share responseMemory, Route route, byte[] body) {
+        if (body.length <= LargeRequests.MAX_INLINE_BYTES) {
+            sendWhenComplete(exchange, responseMemory, handle(exchange, route, body, Optional.empty()));
+        } else if (!exchange.isComplete()) {
+            CompletableFuture<CompletableFuture<ApiResponse>> handled = new CompletableFuture<>();
+            Future<?> task = LargeRequests.submit(() -> {
+                try {
+                    handled.complete(handle(exchange, route, body, Optional.empty()));
+                } catch (RuntimeException | Error bug) {
+                    handled.completeExceptionally(bug);
+                }
+            });
+            // The budget no longer counts the body of a client that has left.
+            Exchanges.whenComplete(exchange, () -> task.cancel(false));
+            sendWhenComplete(exchange, responseMemory, handled.thenCompose(response -> response));
+        }
     }
 
     /** Receives a body of any size, unless the request is refused in advance: then the client need not send it. */

@@ -35,8 +35,7 @@ import org.xnio.channels.StreamSourceChannel;
 public final class BatchConnection {
     private static final Logger logger = LoggerFactory.getLogger(ApiDispatcher.class);
 
-    private static final ApiResponse DECLINED =
-            new ApiResponse(StreamFrames.DECLINED, "", Map.of(), ByteBuffer.allocate(0));
+    static final ApiResponse DECLINED = new ApiResponse(StreamFrames.DECLINED, "", Map.of(), ByteBuffer.allocate(0));
 
     private static final int MAX_ROUTES = 4_096;
     private static final int MAX_TARGET_CHARACTERS = 512;
@@ -58,6 +57,7 @@ public final class BatchConnection {
     private final HttpServerExchange opening;
     private final Routes routes;
     private final BatchResponses responses;
+    private final LargeRequests.InOrder handlers = new LargeRequests.InOrder();
 
     /** Holds the memory of a frame until all of it has arrived. */
     private final ByteBudget.Share memory;
@@ -231,6 +231,7 @@ public final class BatchConnection {
                 && route.execute(
                         request.incarnation(),
                         request.body(),
+                        handlers,
                         (response, own) -> responses.send(number, response, own))) {
             return true;
         }

@@ -64,10 +64,15 @@ public final class BatchRoute {
      * Executes a batch, or declines it.
      *
      * @param incarnation the batch's value of {@link ResponseContext#INCARNATION_HEADER}; may be empty
-     * @param respond gets the response and the cluster's value of that header, once, on any thread
+     * @param respond gets the response and the cluster's value of that header, once, on any thread; a malformed batch is
+     *     declined by that response
      * @return false if the batch is declined; then nothing was done, and {@code respond} is not called
      */
-    boolean execute(String incarnation, ByteBuffer body, BiConsumer<ApiResponse, String> respond) {
+    boolean execute(
+            String incarnation,
+            ByteBuffer body,
+            LargeRequests.InOrder stream,
+            BiConsumer<ApiResponse, String> respond) {
         try {
             sender.require(route.permission());
         } catch (ProblemException refused) {
@@ -85,12 +90,19 @@ public final class BatchRoute {
             return false;
         }
         clients.open(client);
+        stream.execute(size, () -> handle(body, client, memory, respond));
+        return true;
+    }
+
+    private void handle(
+            ByteBuffer body, String client, ByteBudget.Share memory, BiConsumer<ApiResponse, String> respond) {
         CompletableFuture<ApiResponse> response;
         try {
             response = route.handler().apply(request(body));
         } catch (IllegalArgumentException invalid) {
             end(client, memory);
-            return false;
+            respond.accept(BatchConnection.DECLINED, "");
+            return;
         } catch (RuntimeException | Error bug) {
             response = CompletableFuture.failedFuture(bug);
         }
@@ -101,7 +113,6 @@ public final class BatchRoute {
                 end(client, memory);
             }
         });
-        return true;
     }
 
     private ApiRequest request(ByteBuffer body) {
