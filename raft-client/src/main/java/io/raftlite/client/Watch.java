@@ -3,6 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.common.FutureCopies;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class Watch implements AutoCloseable {
     private final CompletableFuture<Watch> begun = new CompletableFuture<>();
 
     private final CompletableFuture<RaftClientException> failure = new CompletableFuture<>();
+    private final FutureCopies<RaftClientException> failureCopies = new FutureCopies<>(failure);
 
     // Guarded by this object.
     private final ArrayDeque<Update> pending = new ArrayDeque<>();
@@ -78,7 +80,7 @@ public final class Watch implements AutoCloseable {
      * of more keys than it can remember. The latter has the code {@code history-gone}: begin a new watch with 0.
      */
     public CompletableFuture<RaftClientException> failure() {
-        return failure.copy();
+        return failureCopies.copy();
     }
 
     /** Returns the index up to which the listener has received every change. */

@@ -60,6 +60,7 @@ final class DrivenMember extends ScheduledLoop {
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
 
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final MemberFutureCopies<Void> stoppedCopies = new MemberFutureCopies<>(stopped);
 
     private volatile @Nullable Running running;
     private volatile @Nullable Status status;
@@ -204,8 +205,8 @@ final class DrivenMember extends ScheduledLoop {
     }
 
     /** Completes on a thread of this member when it has stopped. */
-    CompletableFuture<Void> stopped() {
-        return stopped;
+    MemberFutureCopies<Void> stopped() {
+        return stoppedCopies;
     }
 
     @Override

@@ -56,6 +56,8 @@ final class LeaderChanges {
     /** Complete while a leader is known. */
     private CompletableFuture<NodeId> known = new CompletableFuture<>();
 
+    private MemberFutureCopies<NodeId> copies = new MemberFutureCopies<>(known);
+
     LeaderChanges(Executor callbacks) {
         this.callbacks = callbacks;
     }
@@ -85,6 +87,13 @@ final class LeaderChanges {
     /** Returns what completes on the loop when a leader is known. */
     synchronized CompletableFuture<NodeId> known() {
         return known;
+    }
+
+    synchronized MemberFutureCopies<NodeId> copiesOfKnown() {
+        if (!copies.isOf(known)) {
+            copies = new MemberFutureCopies<>(known);
+        }
+        return copies;
     }
 
     void subscribe(Consumer<NodeId> listener) {

@@ -41,6 +41,7 @@ final class MemberFuture<T> extends CompletableFuture<T> {
     private final CompletableFuture<Runnable> outcome;
 
     private @Nullable Completion caller;
+    private Runnable onCallback = () -> {};
 
     /** Completes with this future or with the outcome. It is kept, because a program may poll with a timeout. */
     private volatile @Nullable CompletableFuture<?> doneOrKnown;
@@ -59,7 +60,19 @@ final class MemberFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
+        onCallback.run();
         return new MemberFuture<>(callbacks, clock, outcome);
+    }
+
+    /** Sets what runs when a future is derived from this one; call it before this future is shared. */
+    void onCallback(Runnable listener) {
+        onCallback = listener;
+    }
+
+    /** Returns whether anything depends on this future, apart from what an earlier wait has left. */
+    boolean hasCallbacks() {
+        int ofWaits = doneOrKnown == null ? 0 : 1;
+        return getNumberOfDependents() > ofWaits;
     }
 
     private void defer(Runnable action) {

@@ -184,7 +184,7 @@ public final class ReplicaDriver {
 
     /** Completes with the leader as soon as this member knows one, however long that takes. Fails if the member stops first. */
     public CompletableFuture<NodeId> awaitLeader() {
-        return relay(loop.leaders().known());
+        return loop.leaders().copiesOfKnown().copy(newFuture());
     }
 
     /**
@@ -216,16 +216,6 @@ public final class ReplicaDriver {
 
     private <T> MemberFuture<T> newFuture() {
         return new MemberFuture<>(loop.callbacks(), loop.clock());
-    }
-
-    /** Returns a copy of a future that a thread of this member completes, so that the copy's callbacks do not run there. */
-    private <T> CompletableFuture<T> relay(CompletableFuture<T> source) {
-        if (source.isDone()) {
-            return source.copy();
-        }
-        MemberFuture<T> future = newFuture();
-        var unused = source.copy().whenComplete(future::deferResult);
-        return future;
     }
 
     /**
@@ -383,7 +373,7 @@ public final class ReplicaDriver {
      * or a failed fsync, this fails with the cause.
      */
     public CompletableFuture<Void> stopped() {
-        return relay(loop.stopped());
+        return loop.stopped().copy(newFuture());
     }
 
     /** The parts of a member. Storage, transport and clock have no default. */

@@ -486,7 +486,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /** Completes when the node is closed. Fails with the cause if a group halts and no other one runs. */
     public CompletableFuture<Void> stopped() {
-        return groups.stopped().copy();
+        return groups.stopped();
     }
 
     /**

@@ -13,6 +13,7 @@ import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.replica.Applied;
 import io.raftlite.typed.TypedMachine;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -346,5 +348,20 @@ class DriverThreadsTest {
 
         assertThat(stopped).succeedsWithin(RunningProcess.LIMIT);
         assertThat(skippedNanos).hasPositiveValue();
+    }
+
+    @Test
+    void polling_for_the_stop_keeps_no_memory_and_loses_no_callback() throws Exception {
+        ReplicaDriver member = leader();
+        CompletableFuture<?> combined = CompletableFuture.allOf(member.stopped(), member.stopped());
+        WeakReference<CompletableFuture<Void>> polled = new WeakReference<>(member.stopped());
+        assertThatThrownBy(() -> polled.get().get(0, MINUTES)).isInstanceOf(TimeoutException.class);
+
+        IntStream.range(0, 5_000).forEach(each -> assertThat(member.stopped()).isNotDone());
+        System.gc();
+
+        assertThat(polled.get()).isNull();
+        member.stop().get(1, MINUTES);
+        combined.get(1, MINUTES);
     }
 }

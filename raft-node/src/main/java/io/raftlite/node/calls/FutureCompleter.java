@@ -1,5 +1,6 @@
 package io.raftlite.node.calls;
 
+import io.raftlite.common.FutureCopies;
 import io.raftlite.node.threads.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -52,15 +53,35 @@ public final class FutureCompleter {
     /** Returns a future that is completed on the executor with the result of {@code inner}. */
     public <T> CompletableFuture<T> relay(CompletableFuture<T> inner) {
         CompletableFuture<T> future = newFuture();
-        var unused = inner.whenComplete((value, failure) -> complete(future, value, failure));
+        relay(inner, future);
         return future;
+    }
+
+    private <T> void relay(CompletableFuture<T> inner, CompletableFuture<T> future) {
+        var unused = inner.whenComplete((value, failure) -> complete(future, value, failure));
+    }
+
+    /** Returns the copies of a future that may stay open for long. They are completed on the executor. */
+    public <T> FutureCopies<T> copiesOf(CompletableFuture<T> inner) {
+        return new FutureCopies<>(inner, this::relay);
+    }
+
+    /** Returns a copy for an application. */
+    public <T> CompletableFuture<T> copy(FutureCopies<T> copies) {
+        return copies.copy(onCallback -> new NodeFuture<T>() {
+            @Override
+            public <U> CompletableFuture<U> newIncompleteFuture() {
+                onCallback.accept(this);
+                return super.newIncompleteFuture();
+            }
+        });
     }
 
     /**
      * A future that applications get from their node. The thread of the state machine cannot wait for it, because that
      * thread produces the result. Such a wait would end only with a timeout, so it fails at once.
      */
-    private final class NodeFuture<T> extends CompletableFuture<T> {
+    private class NodeFuture<T> extends CompletableFuture<T> {
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
             return newFuture();

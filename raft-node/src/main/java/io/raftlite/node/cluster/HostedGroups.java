@@ -1,5 +1,6 @@
 package io.raftlite.node.cluster;
 
+import io.raftlite.common.FutureCopies;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.group.RunningGroup;
@@ -38,6 +39,7 @@ public final class HostedGroups {
 
     private final LeaderBalancer balancer;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final FutureCopies<Void> stoppedCopies = new FutureCopies<>(stopped);
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile boolean isClosed;
@@ -94,7 +96,7 @@ public final class HostedGroups {
 
     /** Completes when the host is closed, or fails when a group has halted and none runs any more. */
     public CompletableFuture<Void> stopped() {
-        return stopped;
+        return stoppedCopies.copy();
     }
 
     public CompletableFuture<Void> closed() {

@@ -1,6 +1,7 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.Status;
+import io.raftlite.common.ConditionWait;
 import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +90,7 @@ public final class StatusMonitor {
 
     /**
      * Waits until a status meets a condition, but at most for {@code limit}. Returns a future of the status at that
-     * moment; it never fails.
+     * moment; it never fails. Canceling it ends the wait.
      */
     public CompletableFuture<Status> await(Predicate<Status> condition, Duration limit) {
         CompletableFuture<Status> change = new CompletableFuture<>();
@@ -102,13 +103,12 @@ public final class StatusMonitor {
         if (added.isMet(now)) {
             change.complete(now);
         }
-        return Timer.OF_NODES
-                .completeAfter(limit, change, () -> status, background)
-                .thenApply(newer -> {
-                    synchronized (waiting) {
-                        waiting.remove(added);
-                    }
-                    return status;
-                });
+        var unused = Timer.OF_NODES.completeAfter(limit, change, () -> status, background);
+        CompletableFuture<Status> ended = change.whenComplete((newer, canceled) -> {
+            synchronized (waiting) {
+                waiting.remove(added);
+            }
+        });
+        return ConditionWait.canceling(change, ended.thenApply(newer -> status));
     }
 }

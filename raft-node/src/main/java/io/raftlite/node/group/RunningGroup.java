@@ -7,6 +7,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
+import io.raftlite.common.FutureCopies;
 import io.raftlite.http.Security;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -88,6 +89,8 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     private final Optional<BackupSchedule> schedule;
     private final Engine engine;
     private final FutureCompleter completer;
+    private final Supplier<ReadinessWaiter> readiness = new Lazy<>(this::newReadinessWaiter);
+    private final Supplier<FutureCopies<Void>> stopped = new Lazy<>(this::copiesOfStopped);
     private final NodeCalls callContext;
     private final Calls calls;
     private final Calls requests;
@@ -294,7 +297,11 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     }
 
     public CompletableFuture<Void> ready() {
-        return new ReadinessWaiter(engine, lifecycle, completer, conditions::caughtUp).await();
+        return readiness.get().await();
+    }
+
+    private ReadinessWaiter newReadinessWaiter() {
+        return new ReadinessWaiter(engine, lifecycle, completer, conditions::caughtUp);
     }
 
     /** Also waits a moment for this member to apply the rise, so that the caller sees the new version here. */
@@ -499,8 +506,11 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     public CompletableFuture<Void> stopped() {
         // A halting node completes this future on the protocol's thread. A callback that closes the node waits for that
         // thread, so callbacks run elsewhere.
-        CompletableFuture<Void> stopped = lifecycle.stopped();
-        return stopped.isDone() ? stopped.copy() : completer.relay(stopped);
+        return completer.copy(stopped.get());
+    }
+
+    private FutureCopies<Void> copiesOfStopped() {
+        return completer.copiesOf(lifecycle.stopped());
     }
 
     public NodeConfig config() {
