@@ -398,6 +398,11 @@ final class LeaderRequest implements Attempt.Reply {
                         "another cluster has replaced the one that you have read; nothing was done",
                         code,
                         "read again, and decide anew"));
+            // Nodes have no code for the quota of sessions, because generated clients would refuse a new one.
+            case "overloaded" ->
+                problem.retryable()
+                        ? Optional.empty()
+                        : Optional.of(new Refused(detail, "session-quota", problem.hint()));
             case "invalid-command", "malformed" -> Optional.of(new InvalidCommand(detail, code, problem.hint()));
             default ->
                 status < 500 && !problem.retryable()

@@ -53,8 +53,13 @@ public enum MemberHealth {
             case PROTOCOL_STALLED, NO_THREADS, DISK_STALLED, COMMIT_STALLED, APPLY_STALLED -> STALLED;
             case NO_LEADER, FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD -> NO_LEADER;
             case CATCHING_UP -> LAGGING;
-            case SNAPSHOT_DAMAGED, SNAPSHOT_FAILING, REPLAY_DIFFERS, DATA_CHECK_FAILING, BACKUP_FAILING, TASK_FAILING ->
-                WARNING;
+            case SNAPSHOT_DAMAGED,
+                    SNAPSHOT_FAILING,
+                    REPLAY_DIFFERS,
+                    DATA_CHECK_FAILING,
+                    BACKUP_FAILING,
+                    TASK_FAILING,
+                    SESSION_QUOTA -> WARNING;
             case STEPPED_ASIDE -> OK;
         };
     }

@@ -31,7 +31,8 @@ public enum ConditionCode {
     REPLAY_DIFFERS,
     DATA_CHECK_FAILING,
     BACKUP_FAILING,
-    TASK_FAILING;
+    TASK_FAILING,
+    SESSION_QUOTA;
 
     /** Returns the kind with this code; empty for one of a later release. */
     public static Optional<ConditionCode> of(String code) {

@@ -90,6 +90,10 @@ final class ConditionFindings {
                         "the scheduled backups of " + node + " fail: " + detail,
                         "check the directory of --backups at " + node
                                 + ": its mount, its permissions and its free space");
+            case SESSION_QUOTA ->
+                problem(
+                        node + " refuses new sessions: " + detail,
+                        "let that program share one client among its requests; a session counts until it has been idle for an hour");
             case TASK_FAILING ->
                 problem(
                         "a task that runs at the leader keeps failing at " + node + ": " + detail,

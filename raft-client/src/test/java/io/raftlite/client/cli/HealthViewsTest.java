@@ -54,8 +54,13 @@ class HealthViewsTest {
             case NO_LEADER, FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD ->
                 new Row("no-leader", 0, "is not ready");
             case CATCHING_UP -> new Row("lagging", 1, "is not ready");
-            case SNAPSHOT_DAMAGED, SNAPSHOT_FAILING, REPLAY_DIFFERS, DATA_CHECK_FAILING, BACKUP_FAILING, TASK_FAILING ->
-                new Row("warning", 1, "why");
+            case SNAPSHOT_DAMAGED,
+                    SNAPSHOT_FAILING,
+                    REPLAY_DIFFERS,
+                    DATA_CHECK_FAILING,
+                    BACKUP_FAILING,
+                    TASK_FAILING,
+                    SESSION_QUOTA -> new Row("warning", 1, "why");
             case STEPPED_ASIDE -> new Row("ok", 1, "has given up leadership");
         };
     }

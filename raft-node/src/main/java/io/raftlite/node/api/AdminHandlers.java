@@ -10,6 +10,7 @@ import io.raftlite.RepairStep;
 import io.raftlite.Status;
 import io.raftlite.common.ShellWord;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.ApiRequest;
@@ -248,7 +249,12 @@ public final class AdminHandlers {
                         ? node.calls().register()
                         : node.calls().register(rights.client()))
                 .thenApply(
-                        applied -> ApiResponse.json(json -> json.name("session").value(applied.index()))));
+                        applied -> ApiResponse.json(json -> json.name("session").value(applied.index())))
+                .exceptionallyCompose(failure -> Calls.reason(failure) == OutOfResourceErrors.SESSIONS
+                        ? CompletableFuture.completedFuture(node.report()
+                                .sessionRefusals()
+                                .refuse(rights.name(), gateway.members(), System.nanoTime()))
+                        : CompletableFuture.failedFuture(failure)));
     }
 
     /** Never forwarded: members that have the same data give the same response. */

@@ -64,6 +64,8 @@ public interface NodeReport {
 
     StatusResponse.Security security();
 
+    SessionRefusals sessionRefusals();
+
     /** Returns the figures of the key-value store, if that is the state machine. */
     Optional<StoreReport> store();
 

@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 
 /**
  * The exceptions for resources that a node can run out of. Programs see each as {@link RaftException.Overloaded}; the HTTP
- * API recognizes them by identity, and has an error code for each.
+ * API recognizes them by identity, and has a response for each.
  *
- * <p>The two messages are part of the protocol between nodes, and must not change. A follower of release 1.2 recognizes a
+ * <p>The messages are part of the protocol between nodes, and must not change. A follower of release 1.2 recognizes a
  * leader's refusal by its whole message, and refuses any other kind of result. A leader cannot send it a code instead, because a
  * call does not say which release has sent it.
  */
@@ -19,11 +19,18 @@ public final class OutOfResourceErrors {
     public static final RaftException.Overloaded DISK =
             new RaftException.Overloaded("the disk of this node, the leader, is full; nothing was done");
 
+    /** The quota of a client's name: half of the sessions that the cluster remembers. */
+    public static final int MAX_SESSIONS = 5_000;
+
+    public static final RaftException.Overloaded SESSIONS = new RaftException.Overloaded(
+            "this client has " + MAX_SESSIONS
+                    + " sessions, half of those that the cluster remembers; use one for many commands; nothing was done");
+
     private OutOfResourceErrors() {}
 
     /** Returns the refusal that another node has sent: the same object, if it has run out of one of these resources. */
     public static RaftException.Overloaded of(String message) {
-        return Stream.of(MEMORY, DISK)
+        return Stream.of(MEMORY, DISK, SESSIONS)
                 .filter(known -> message.equals(known.getMessage()))
                 .findFirst()
                 .orElseGet(() -> new RaftException.Overloaded(message));

@@ -52,9 +52,6 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
     /** The leader ends a request after five seconds; its response needs a little more. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(6);
 
-    /** Half of the sessions that the cluster remembers. */
-    private static final int MAX_SESSIONS = 5_000;
-
     /** An election takes less than this many election timeouts, even with a split vote. */
     private static final int ELECTION_TIMEOUTS = 6;
 
@@ -196,10 +193,8 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
         long owner = register.owner();
         int inFlight = opening.merge(owner, 1, Integer::sum);
         return engine.call((replica, result) -> replica.sessionsOf(owner, result))
-                .thenCompose(counted -> counted.result().getLong(0) + inFlight > MAX_SESSIONS
-                        ? CompletableFuture.failedFuture(new RaftException.Overloaded("this client has "
-                                + MAX_SESSIONS + " sessions, half of those that the cluster remembers; use one"
-                                + " for many commands; nothing was done"))
+                .thenCompose(counted -> counted.result().getLong(0) + inFlight > OutOfResourceErrors.MAX_SESSIONS
+                        ? CompletableFuture.failedFuture(OutOfResourceErrors.SESSIONS)
                         : engine.call(register::execute))
                 .whenComplete((opened, failure) ->
                         opening.computeIfPresent(owner, (same, count) -> count == 1 ? null : count - 1));

@@ -19,6 +19,7 @@ import static io.raftlite.protocol.ConditionCode.RECOVERED_ELSEWHERE;
 import static io.raftlite.protocol.ConditionCode.RECOVERY_HELD;
 import static io.raftlite.protocol.ConditionCode.REFUSED;
 import static io.raftlite.protocol.ConditionCode.REPLAY_DIFFERS;
+import static io.raftlite.protocol.ConditionCode.SESSION_QUOTA;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_DAMAGED;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_FAILING;
 import static io.raftlite.protocol.ConditionCode.STEPPED_ASIDE;
@@ -34,6 +35,7 @@ import io.raftlite.Status;
 import io.raftlite.bootstrap.Decision;
 import io.raftlite.bootstrap.Reason;
 import io.raftlite.driver.FileChecks;
+import io.raftlite.node.api.SessionRefusals;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
@@ -81,6 +83,7 @@ public final class MemberConditions implements GroupChecks.Group {
     private final Optional<BackupSchedule> schedule;
     private final FileChecks files;
     private final long timeoutNanos;
+    private final SessionRefusals sessionRefusals = new SessionRefusals();
 
     /** Whether a linearizable read has succeeded since the start. A member that falls behind later has a stall. */
     private volatile boolean hasCaughtUp;
@@ -128,6 +131,7 @@ public final class MemberConditions implements GroupChecks.Group {
         add(all, DATA_CHECK_FAILING, digestFailure);
         add(all, BACKUP_FAILING, schedule.flatMap(BackupSchedule::failure));
         add(all, TASK_FAILING, engine.meters().taskFailures().explanation(System.nanoTime()));
+        add(all, SESSION_QUOTA, sessionRefusals.recent(System.nanoTime()));
         return all;
     }
 
@@ -310,6 +314,10 @@ public final class MemberConditions implements GroupChecks.Group {
     @Override
     public long checkFiles() {
         return lifecycle.isStopping() ? 0 : engine.member().checkFiles();
+    }
+
+    SessionRefusals sessionRefusals() {
+        return sessionRefusals;
     }
 
     void caughtUp() {

@@ -10,6 +10,7 @@ import io.raftlite.node.api.DrainRoutes;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.api.SessionRefusals;
 import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.backup.NodeStateMachine;
@@ -271,6 +272,11 @@ record NodeReporter(
     @Override
     public Optional<StoreReport> store() {
         return machine.store();
+    }
+
+    @Override
+    public SessionRefusals sessionRefusals() {
+        return member.sessionRefusals();
     }
 
     @Override

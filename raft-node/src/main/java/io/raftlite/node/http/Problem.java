@@ -201,6 +201,11 @@ public enum Problem {
         return response(status, detail, context, otherHint, outcome, NO_MORE);
     }
 
+    /** Creates the document for a refusal that lasts longer than a client should retry. */
+    public ApiResponse notRetryable(String remedy, String detail, ResponseContext context) {
+        return response(status, detail, context, remedy, outcome, false, NO_MORE);
+    }
+
     /** Creates the document that asks the client to repeat the request at {@code location}. */
     public ApiResponse redirect(String detail, ResponseContext context, String location) {
         String advice = "repeat the request at the address in the header Location";
@@ -210,6 +215,17 @@ public enum Problem {
 
     private ApiResponse response(
             int status, String detail, ResponseContext context, String hint, Outcome outcome, ApiResponse.Fields more) {
+        return response(status, detail, context, hint, outcome, retryable, more);
+    }
+
+    private ApiResponse response(
+            int status,
+            String detail,
+            ResponseContext context,
+            String hint,
+            Outcome outcome,
+            boolean retryable,
+            ApiResponse.Fields more) {
         context.count(this);
         ApiResponse response = ApiResponse.json(status, CONTENT_TYPE, json -> {
             json.name("success").value(false);

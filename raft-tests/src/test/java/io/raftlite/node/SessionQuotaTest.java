@@ -1,0 +1,68 @@
+package io.raftlite.node;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.node.access.TokenLine;
+import io.raftlite.node.http.AccessRights;
+import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A program that opens a client for each request. */
+class SessionQuotaTest {
+    @Test
+    void the_error_and_doctor_name_the_quota_and_the_remedy(@TempDir Path directory) throws Exception {
+        URI address = URI.create("http://127.0.0.1:" + FreePorts.next());
+        String token = TokenLine.newToken();
+        AccessRights rights = new AccessRights("shop", TokenLine.rules("admin"));
+        NodeConfig config = NodeConfig.builder("shop", "A", Map.of("A", address))
+                .tokens(Files.writeString(
+                        directory.resolve("tokens"),
+                        TokenLine.of(rights, token, Optional.empty()).text() + "\n"))
+                .data(directory.resolve("A"))
+                .build();
+        try (RaftNode node = KeyValueNode.start(config);
+                RaftClient client = RaftClient.builder()
+                        .endpoints(List.of(address))
+                        .token(token)
+                        .timeout(Duration.ofMinutes(1))
+                        .build()) {
+            node.ready().get(1, MINUTES);
+            // Sessions in flight may be counted twice, so the steps shrink.
+            for (int left = 5_000; left > 0; ) {
+                int step = Math.min(200, left / 3 + 1);
+                CompletableFuture.allOf(
+                                Stream.generate(() -> node.served().calls().register(rights.client()))
+                                        .limit(step)
+                                        .toArray(CompletableFuture<?>[]::new))
+                        .get(1, MINUTES);
+                left -= step;
+            }
+
+            assertThatThrownBy(() -> client.set("key", "value").join())
+                    .cause()
+                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refused -> {
+                        assertThat(refused.code()).isEqualTo("session-quota");
+                        assertThat(refused)
+                                .hasMessageStartingWith("the token 'shop' has used up its quota of 5000 sessions");
+                        assertThat(refused.hint()).contains("share one client");
+                    });
+            assertThat(client.admin().examine().toString())
+                    .contains("'shop' has used up its quota", "share one client");
+        }
+    }
+}
