@@ -36,7 +36,7 @@ final class MemberFutureCopies<T> {
     }
 
     boolean isOf(CompletableFuture<T> future) {
-        return source.equals(future);
+        return source == future;
     }
 
     /** Makes a new future a copy, whose callbacks do not run on the thread that completes the source. */
