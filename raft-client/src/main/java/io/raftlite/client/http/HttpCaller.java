@@ -59,7 +59,9 @@ public final class HttpCaller implements AutoCloseable {
      */
     public static final int MAX_IN_FLIGHT = 128;
 
-    private static final int MAX_THREADS = 2_048;
+    /** Leaves threads for requests while the allowed numbers of waiters, long polls and callbacks all block. */
+    private static final int MAX_THREADS = 4_096;
+
     private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
     public static final int MAX_BODY_BYTES = 64 << 20;
     private static final Duration MAX_CONNECT = Duration.ofSeconds(2);
@@ -382,16 +384,20 @@ public final class HttpCaller implements AutoCloseable {
     private void enqueue(URI node, ClientRequest clientRequest, Call call, CompletableFuture<NodeResponse> result) {
         // OkHttp measures a timeout from the end of its queue; a deadline includes the time in the queue.
         call.timeout().deadline(call.timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
+        // A request counts against the limit until its callback returns, and the program's callbacks may block. So
+        // another
+        // thread completes the future.
         call.enqueue(new Callback() {
             @Override
             public void onFailure(Call failed, IOException cause) {
-                result.completeExceptionally(failure(call, cause));
+                execute(() -> result.completeExceptionally(failure(call, cause)));
             }
 
             @Override
             public void onResponse(Call completed, Response response) {
                 try {
-                    result.complete(read(node, clientRequest, response));
+                    NodeResponse whole = read(node, clientRequest, response);
+                    execute(() -> result.complete(whole));
                 } catch (IOException cause) {
                     onFailure(call, cause);
                 }
