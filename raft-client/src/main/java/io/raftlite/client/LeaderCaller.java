@@ -81,7 +81,7 @@ final class LeaderCaller {
         return new LeaderRequest(batches, one, request, Deadline.in(timeout), attemptTimeout, unused -> {}).begin();
     }
 
-    private CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline, Duration attempt) {
+    CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline, Duration attempt) {
         return new LeaderRequest(batches, endpoints, request, deadline, attempt, this::learn).begin();
     }
 

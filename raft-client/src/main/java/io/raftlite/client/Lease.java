@@ -27,6 +27,7 @@ public final class Lease implements AutoCloseable {
 
     // Guarded by this object.
     private final Set<Runnable> listeners = new LinkedHashSet<>();
+    private final Set<String> requiredKeys = new LinkedHashSet<>();
     private boolean isLost;
     private boolean isClosed;
 
@@ -68,9 +69,9 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Runs {@code listener} once when the lease is lost: it could not be renewed in time, it could not be opened, or
-     * the client was closed. This happens before the cluster ends the lease. If it is lost already, the listener runs
-     * at once. {@link #close} is no loss.
+     * Runs {@code listener} once when the lease is lost: it could not be renewed in time, it could not be opened, a
+     * {@linkplain #requireKey required key} was deleted, or the client was closed. This happens before the cluster ends
+     * the lease. If it is lost already, the listener runs at once. {@link #close} is no loss.
      *
      * <p>Listeners run on threads of the client, and may block without delaying others.
      */
@@ -86,6 +87,22 @@ public final class Lease implements AutoCloseable {
             }
         }
         listener.run();
+    }
+
+    /**
+     * Makes this lease count as lost when a key no longer exists. The client reads the key after each renewal, so it notices a
+     * delete within about a third of the time to live. Call it once the key is set. Other users of a {@linkplain
+     * RaftClient#sharedLease shared lease} keep it.
+     */
+    public void requireKey(String key) {
+        String valid = StoreRequests.requireKey(key);
+        synchronized (this) {
+            requiredKeys.add(valid);
+        }
+    }
+
+    synchronized List<String> requiredKeys() {
+        return List.copyOf(requiredKeys);
     }
 
     /**
@@ -123,14 +140,14 @@ public final class Lease implements AutoCloseable {
         listeners.remove(listener);
     }
 
-    /** Returns whether the lease is lost; a closed one may still exist in the cluster. */
+    /** Returns whether the lease is lost for all of its users, so that the cluster removes its keys. */
     boolean isOver() {
-        synchronized (this) {
-            if (isLost) {
-                return true;
-            }
-        }
         return state.isOver(System.nanoTime());
+    }
+
+    /** Gives the lease no further users, so that it ends after the present ones. */
+    void stopSharing() {
+        leases.stopSharing(state);
     }
 
     /** Renews the lease at once, to find out whether the cluster still has it. */

@@ -1,17 +1,14 @@
 package io.raftlite.client;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.batch.CallbackDispatcher;
-import io.raftlite.client.http.ClientRequest;
-import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -35,26 +33,22 @@ final class LeaseRenewer {
     static final String EXPIRED = "lease-expired";
 
     private static final Logger logger = LoggerFactory.getLogger(LeaseRenewer.class);
-    private static final String PATH = "/api/v1/leases";
     private static final Duration MIN_TTL = Duration.ofSeconds(1);
     private static final Duration MAX_TTL = Duration.ofDays(365);
     private static final int MAX_OPENED_TOGETHER = 1_000;
     private static final int MAX_TOGETHER = 10_000;
     private static final int MAX_STOP_SECONDS = 10;
 
-    /** One attempt at a renewal may take the TTL divided by this; then another node is tried. */
-    private static final int ATTEMPT_TIMEOUT_DIVISOR = 6;
-
-    /** A failed renewal is retried after the TTL divided by this. */
-    private static final int RETRY_DIVISOR = 30;
-
     private final ClientContext cluster;
+    private final LeaseRequests requests;
     private final CallbackDispatcher delivery = new CallbackDispatcher();
 
     // Guarded by this object. Requests are sent and listeners notified without the lock.
     private final Map<String, LeaseState> all = new HashMap<>();
     private final Map<Duration, LeaseState> shared = new HashMap<>();
     private final Deque<LeaseState> unsent = new ArrayDeque<>();
+    private final Set<LeaseRenewer> ofGroups = Collections.newSetFromMap(new WeakHashMap<>());
+    private @Nullable LeaseRenewer parent;
     private boolean isOpening;
     private boolean isTimed;
     private long wakeNanos;
@@ -62,6 +56,24 @@ final class LeaseRenewer {
 
     LeaseRenewer(ClientContext cluster) {
         this.cluster = cluster;
+        this.requests = new LeaseRequests(cluster);
+    }
+
+    /** Records the renewer of a group's new client, which must end with this client, and with those that this one came from. */
+    synchronized void addGroup(LeaseRenewer group) {
+        if (group.parent == null) {
+            group.parent = this;
+        }
+        ofGroups.add(group);
+        if (parent != null) {
+            parent.addGroup(group);
+        }
+    }
+
+    synchronized List<LeaseRenewer> withGroups() {
+        List<LeaseRenewer> renewers = new ArrayList<>(ofGroups);
+        renewers.add(this);
+        return renewers;
     }
 
     /** Opens a lease; a shared one only if there is none with this time to live. */
@@ -131,21 +143,9 @@ final class LeaseRenewer {
                 return;
             }
         }
-        JsonObject body = next.size() == 1 ? Json.of("lease", next.get(0).id()) : ids(next);
-        body.addProperty("ttl", text(next.get(0).ttl()));
         long begun = System.nanoTime();
         next.forEach(lease -> lease.renewed(begun));
-        var unused = cluster.leader()
-                .send(ClientRequest.post(PATH, body).repeatable())
-                .whenComplete((response, failure) -> opened(next, failure));
-    }
-
-    private static JsonObject ids(List<LeaseState> leases) {
-        JsonArray ids = new JsonArray();
-        leases.forEach(lease -> ids.add(lease.id()));
-        JsonObject body = new JsonObject();
-        body.add("leases", ids);
-        return body;
+        var unused = requests.open(next).whenComplete((response, failure) -> opened(next, failure));
     }
 
     private void opened(List<LeaseState> leases, @Nullable Throwable failure) {
@@ -166,11 +166,11 @@ final class LeaseRenewer {
                 }
             }
         }
-        completeOpened(leases);
         if (!late.isEmpty()) {
             // Opening took about a TTL, and it is unknown when the cluster began to count, so renew first.
             renew(late);
         }
+        completeOpened(leases);
     }
 
     /** Schedules a check of all leases after this time, or earlier. The caller must hold the lock. */
@@ -192,9 +192,8 @@ final class LeaseRenewer {
             }
             isTimed = false;
             long now = System.nanoTime();
-            if (shared.values().removeIf(lease -> lease.isUnused(now))) {
-                all.values().removeIf(lease -> lease.isUnused(now));
-            }
+            shared.values().removeIf(lease -> lease.isUnused(now));
+            all.values().removeIf(lease -> lease.isUnused(now));
             // Leases that would be due before the next renewal join this one.
             OptionalLong period = all.values().stream()
                     .filter(lease -> lease.isDue(now))
@@ -229,18 +228,7 @@ final class LeaseRenewer {
 
     private void renew(List<LeaseState> leases) {
         long begun = System.nanoTime();
-        long leftNanos = Long.MAX_VALUE;
-        Duration ttl = MAX_TTL;
-        for (LeaseState lease : leases) {
-            leftNanos = Math.min(leftNanos, lease.leftNanos(begun));
-            ttl = Durations.min(ttl, lease.ttl());
-        }
-        var unused = cluster.leader()
-                .sendSoon(
-                        ClientRequest.post(PATH + "/renew", ids(leases)).repeatable(),
-                        Deadline.in(Duration.ofNanos(leftNanos), begun),
-                        ttl.dividedBy(ATTEMPT_TIMEOUT_DIVISOR))
-                .whenComplete((response, failure) -> renewed(leases, begun, response, failure));
+        requests.renew(leases, begun, (response, failure) -> renewed(leases, begun, response, failure));
     }
 
     private void renewed(
@@ -255,6 +243,7 @@ final class LeaseRenewer {
                 ? new Refused("the cluster has ended the lease", EXPIRED, "open another one")
                 : ClientFutures.toClientException(failure);
         List<LeaseState> gone = new ArrayList<>();
+        Map<Lease, LeaseState> users = new HashMap<>();
         synchronized (this) {
             long now = System.nanoTime();
             for (LeaseState lease : leases) {
@@ -266,16 +255,44 @@ final class LeaseRenewer {
                 if (failure == null) {
                     lease.renewed(begun);
                     lease.open();
+                    lease.users.forEach(user -> users.put(user, lease));
                 } else {
-                    lease.setDue(now + lease.ttl().toNanos() / RETRY_DIVISOR);
+                    lease.setDue(now + lease.ttl().toNanos() / LeaseRequests.RETRY_DIVISOR);
                 }
                 setTimer(lease.nextNanos(now));
             }
         }
-        completeOpened(leases);
         if (!gone.isEmpty()) {
-            lose(gone, reason);
+            cluster.caller().execute(() -> lose(gone, reason));
         }
+        users.forEach(this::checkKeys);
+        completeOpened(leases);
+    }
+
+    /** Reads the keys that a user requires. A read that fails is repeated after the next renewal. */
+    private void checkKeys(Lease user, LeaseState lease) {
+        for (String key : user.requiredKeys()) {
+            var unused = requests.isDeleted(key, lease.ttl()).thenAccept(isDeleted -> {
+                if (isDeleted) {
+                    cluster.caller().execute(() -> onDeleted(key, user, lease));
+                }
+            });
+        }
+    }
+
+    private void onDeleted(String key, Lease user, LeaseState lease) {
+        synchronized (this) {
+            if (!lease.users.remove(user)) {
+                return;
+            }
+            lease.usedUntil(System.nanoTime());
+            if (!lease.isShared()) {
+                all.remove(lease.id(), lease);
+                lease.end();
+            }
+        }
+        logger.warn("lease lost, because its key was deleted key={}", key);
+        runListeners(user.lose());
     }
 
     /** Completes the futures of new leases, without the lock, because callbacks may block. */
@@ -293,6 +310,7 @@ final class LeaseRenewer {
             for (LeaseState lease : lost) {
                 if (all.remove(lease.id(), lease)) {
                     shared.remove(lease.ttl(), lease);
+                    lease.end();
                     lease.users.forEach(user -> listeners.addAll(user.lose()));
                 }
             }
@@ -301,6 +319,10 @@ final class LeaseRenewer {
             logger.warn("leases lost count={} reason={}", lost.size(), reason.getMessage());
         }
         lost.forEach(lease -> lease.opened().completeExceptionally(reason));
+        return runListeners(listeners);
+    }
+
+    private CountDownLatch runListeners(List<Runnable> listeners) {
         CountDownLatch notified = new CountDownLatch(listeners.size());
         delivery.dispatch(listeners.size(), i -> runListener(listeners.get(i), notified), () -> {});
         return notified;
@@ -337,11 +359,11 @@ final class LeaseRenewer {
                 return CompletableFuture.completedFuture(null);
             }
         }
-        return lease.opened().thenCompose(open -> delete(lease));
+        return lease.opened().thenCompose(open -> requests.end(lease));
     }
 
-    private CompletableFuture<NodeResponse> delete(LeaseState lease) {
-        return cluster.leader().send(ClientRequest.delete(PATH + "/" + lease.id()));
+    synchronized void stopSharing(LeaseState lease) {
+        shared.remove(lease.ttl(), lease);
     }
 
     /**
@@ -358,7 +380,7 @@ final class LeaseRenewer {
             Thread.currentThread().interrupt();
         }
         ClientFutures.awaitQuietly(
-                CompletableFuture.allOf(left.stream().map(this::delete).toArray(CompletableFuture<?>[]::new)));
+                CompletableFuture.allOf(left.stream().map(requests::end).toArray(CompletableFuture<?>[]::new)));
     }
 
     /** Returns the leases that are left, and refuses new ones from now on. */

@@ -29,6 +29,7 @@ final class LeaseState {
     private volatile boolean isOpen;
 
     // Guarded by this object.
+    private long renewedNanos;
     private long endNanos;
     private boolean wasSeenOver;
 
@@ -82,16 +83,22 @@ final class LeaseState {
         return wasSeenOver || isPast;
     }
 
+    /** Records that the lease is lost, and will not be renewed again. */
+    synchronized void end() {
+        wasSeenOver = true;
+    }
+
     /** Returns how long a renewal may take. */
     synchronized long leftNanos(long nowNanos) {
         return isOpen ? Math.max(1, endNanos - nowNanos) : ttl.toNanos();
     }
 
-    /** Records a renewal whose request began at this time. After a process pause, the response may come too late. */
+    /** Records a renewal whose request began at this time. Its response may come too late, or after that of a later one. */
     synchronized void renewed(long begunNanos) {
-        if (wasSeenOver) {
+        if (wasSeenOver || (isOpen && begunNanos - renewedNanos < 0)) {
             return;
         }
+        renewedNanos = begunNanos;
         long ttlNanos = ttl.toNanos();
         dueNanos = begunNanos + periodNanos();
         endNanos = begunNanos + ttlNanos - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());

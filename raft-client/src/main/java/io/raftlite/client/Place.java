@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,8 @@ public final class Place implements AutoCloseable {
     private static final Duration LONG_POLL = Duration.ofSeconds(3);
 
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+
+    private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ClientContext cluster;
     private final String queue;
@@ -46,6 +49,9 @@ public final class Place implements AutoCloseable {
 
     /** The fencing token; 0 until the cluster has assigned it. */
     private volatile long token;
+
+    /** The number of requests that may have taken the place: all but those that certainly failed. */
+    private final AtomicInteger possibleEnqueues = new AtomicInteger();
 
     // Guarded by this object.
     private boolean isRequested;
@@ -83,8 +89,9 @@ public final class Place implements AutoCloseable {
     /**
      * Returns a future that completes when this place is the first. Its result is the fencing token, which is greater
      * than that of every earlier holder: send it with whatever you do under the lock, and let the other side refuse
-     * a token that is smaller than the greatest one it has seen. The place stays the first until it is closed, or its
-     * lease is lost.
+     * a token that is smaller than the greatest one it has seen. The place stays the first until it is closed, its
+     * lease is lost, or its key is deleted. {@link Lease#requireKey} notices a delete; the key is the name of the queue, a slash,
+     * and the token in 20 digits.
      *
      * <p>The future fails with {@link Unavailable} and the code {@code lock-held} if the time to wait is over, and with
      * {@link Refused} and the code {@code lease-expired} if the lease is lost. If the lease could not be opened, it fails
@@ -110,25 +117,33 @@ public final class Place implements AutoCloseable {
     }
 
     private void poll() {
+        long known = token;
         synchronized (this) {
             if (isLeaving) {
                 return;
             }
             isRequested = true;
+            if (known == 0) {
+                possibleEnqueues.incrementAndGet();
+            }
         }
-        long known = token;
         Duration wait = known == 0 ? Duration.ZERO : Durations.min(deadline.left(), LONG_POLL);
-        var unused = send(known == 0 ? enqueueRequest() : pollRequest(known, wait), wait)
-                .whenComplete(this::onResponse);
+        var unused = (known == 0 ? enqueue() : send(pollRequest(known, wait), wait)).whenComplete(this::onResponse);
     }
 
     private CompletableFuture<NodeResponse> send(ClientRequest request, Duration wait) {
         return cluster.leader().sendAndWait(request.of(incarnation), wait);
     }
 
-    /** Takes the place at the end of the queue; when repeated, it returns the same one. */
-    private ClientRequest enqueueRequest() {
-        return ClientRequest.post(path + "?lease=" + lease.id(), text).keyed(idempotencyKey);
+    /** Takes the place at the end of the queue; when repeated, it returns the same one. The caller has counted the request. */
+    private CompletableFuture<NodeResponse> enqueue() {
+        ClientRequest request =
+                ClientRequest.post(path + "?lease=" + lease.id(), text).keyed(idempotencyKey);
+        return send(request, Duration.ZERO).whenComplete((response, failure) -> {
+            if (failure != null && !(ClientFutures.toClientException(failure) instanceof OutcomeUnknown)) {
+                possibleEnqueues.decrementAndGet();
+            }
+        });
     }
 
     private ClientRequest pollRequest(long known, Duration wait) {
@@ -143,8 +158,11 @@ public final class Place implements AutoCloseable {
         }
         long known = Json.number(response.json(), "token");
         token = known;
-        if (Json.isTrue(response.json(), "held") && lease.isAlive()) {
+        boolean isHeld = Json.isTrue(response.json(), "held");
+        if (isHeld && lease.isAlive()) {
             first.complete(known);
+        } else if (isHeld) {
+            lost();
         } else if (deadline.isOver()) {
             leave(new Unavailable(
                     "another one holds the lock"
@@ -178,13 +196,8 @@ public final class Place implements AutoCloseable {
         }
     }
 
-    /** Handles a lost lease: the cluster removes the place itself. */
     private void lost() {
-        synchronized (this) {
-            isLeaving = true;
-        }
-        left.complete(null);
-        fail(cluster.caller().isClosed() ? ClientFutures.closed() : expired());
+        leave(cluster.caller().isClosed() ? ClientFutures.closed() : expired());
     }
 
     private void fail(RaftClientException reason) {
@@ -198,7 +211,7 @@ public final class Place implements AutoCloseable {
 
     /**
      * Leaves the queue, which releases the lock if this place holds it. Waits until the cluster has done so, for the client's
-     * timeout at most; if it cannot be reached, the client tries again until the lease ends.
+     * timeout at most; if it cannot be reached or refuses, the client tries again until the lease ends.
      */
     @Override
     public void close() {
@@ -222,28 +235,41 @@ public final class Place implements AutoCloseable {
             }
         }
         lease.forget(loss);
-        release();
+        release(PAUSE_NANOS);
         fail(reason);
     }
 
     /** Removes the place from the queue. If its token is not known, the request to take it is repeated first. */
-    private void release() {
+    private void release(long pauseNanos) {
         if (left.isDone() || cluster.caller().isClosed() || lease.isOver()) {
             left.complete(null);
             return;
         }
         long known = token;
-        ClientRequest request = known == 0 ? enqueueRequest() : ClientRequest.delete(path + "/" + known);
-        var unused = send(request, Duration.ZERO).whenComplete((response, failure) -> {
+        if (known == 0) {
+            possibleEnqueues.incrementAndGet();
+        }
+        CompletableFuture<NodeResponse> sent =
+                known == 0 ? enqueue() : send(ClientRequest.delete(path + "/" + known), Duration.ZERO);
+        var unused = sent.whenComplete((response, failure) -> {
             if (response != null && known == 0) {
                 token = Json.number(response.json(), "token");
-                release();
-            } else if (response != null || isFinal(ClientFutures.toClientException(failure))) {
+                release(pauseNanos);
+            } else if (response != null || isAbsent(ClientFutures.toClientException(failure))) {
                 left.complete(null);
             } else {
-                cluster.caller().later(PAUSE_NANOS, this::release);
+                // If no release ever succeeds, later locks must not keep this place alive through their lease.
+                lease.stopSharing();
+                cluster.caller().later(pauseNanos, () -> release(Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)));
             }
         });
+    }
+
+    /** Returns whether the queue certainly lacks this place after a failed release. A refusal alone does not show that. */
+    private boolean isAbsent(RaftClientException reason) {
+        return reason.code().equals(KnownIncarnation.REPLACED)
+                || reason.code().equals(LeaseRenewer.EXPIRED)
+                || (isFinal(reason) && possibleEnqueues.get() == 0);
     }
 
     private static boolean isFinal(RaftClientException reason) {

@@ -21,13 +21,9 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -74,9 +70,6 @@ public final class RaftClient implements AutoCloseable {
     private final KeyCalls keys;
     private final WatchRegistry watches;
     private final AtomicReference<Thread> exit = new AtomicReference<>();
-    /** The leases of the clients for groups. An open lease keeps them in memory, so nobody need close such a client. */
-    private final Set<LeaseRenewer> ofGroups =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private RaftClient(ClientSettings settings, ClientSessions sessions, ClientContext cluster, Semaphore waitSlots) {
         this.settings = settings;
@@ -520,7 +513,7 @@ public final class RaftClient implements AutoCloseable {
      */
     public RaftClient group(String name) {
         RaftClient group = new RaftClient(settings, sessions, sessions.ofGroup(name), waits.slots());
-        ofGroups.add(group.leases);
+        leases.addGroup(group.leases);
         return group;
     }
 
@@ -542,9 +535,7 @@ public final class RaftClient implements AutoCloseable {
     /** Ends the leases, all at the same time, then closes this client. */
     void end() {
         if (!caller.isClosed()) {
-            List<LeaseRenewer> all = new ArrayList<>(ofGroups);
-            all.add(leases);
-            ClientFutures.awaitQuietly(CompletableFuture.allOf(all.stream()
+            ClientFutures.awaitQuietly(CompletableFuture.allOf(leases.withGroups().stream()
                     .map(one -> CompletableFuture.runAsync(one::end, caller::execute))
                     .toArray(CompletableFuture<?>[]::new)));
             close();
@@ -570,7 +561,7 @@ public final class RaftClient implements AutoCloseable {
         sessions.close(cluster);
         waits.close();
         caller.close();
-        leases.close();
+        leases.withGroups().forEach(LeaseRenewer::close);
     }
 
     private <T> CompletableFuture<T> call(Supplier<ClientRequest> request, Function<NodeResponse, T> done) {

@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.Lease;
@@ -591,5 +592,23 @@ class RecipesTest {
         assertThat(lock.isHeld()).isFalse();
         assertThat(registration.isRegistered()).isFalse();
         assertThat(election.isLeading()).isFalse();
+    }
+
+    @Test
+    @Tag("long")
+    void a_delete_ends_permits_and_write_locks_and_registrations_come_back() throws Exception {
+        try (Permit permit = Semaphore.acquire(client, "deleted/permits", 2, LONG);
+                Permit reader = ReadWriteLock.read(client, "deleted/read", LONG);
+                Lock writer = ReadWriteLock.write(client, "deleted/write", LONG);
+                Lock spared = Lock.acquire(client, "spared", LONG);
+                Registration plain = new Registration(client, "deleted/services", "one");
+                Registration spaced = new Registration(client, "deleted/services", "with space")) {
+            client.deletePrefix("deleted/").join();
+
+            await().atMost(LONG).until(() -> !permit.isHeld() && !reader.isHeld() && !writer.isHeld());
+            await().atMost(LONG)
+                    .until(() -> client.count("deleted/").join() == 2 && plain.isRegistered() && spaced.isRegistered());
+            assertThat(spared.isHeld()).isTrue();
+        }
     }
 }

@@ -90,7 +90,7 @@ final class LockCommand extends Subcommand {
         ClientProgram.printError(
                 context.err(),
                 "the lock '" + name + "' was lost, and the command was ended",
-                "see whether the cluster is healthy: raft-client status");
+                "unless somebody has deleted its key, see whether the cluster is healthy: raft-client status");
         return ExitCode.UNAVAILABLE;
     }
 }

@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClientException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,6 +148,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void lead(Lease heldLease, long token) {
+        heldLease.requireKey(name + "/" + RecipeSupport.number(token));
         Thread thread = new Thread(() -> run(heldLease, token), "leader-of-" + name);
         thread.setDaemon(true);
         synchronized (this) {
@@ -165,9 +167,21 @@ public final class LeaderElection implements AutoCloseable {
             return;
         }
         task.interrupt();
-        try {
-            task.join(STOP_TIMEOUT.toMillis());
-        } catch (InterruptedException interruption) {
+        awaitEnd(task);
+    }
+
+    /** Waits on an interrupted thread too, because the next leader must not start beside the task. */
+    private static void awaitEnd(Thread task) {
+        long deadlineNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        boolean isInterrupted = false;
+        while (task.isAlive() && deadlineNanos - System.nanoTime() > 0) {
+            try {
+                TimeUnit.NANOSECONDS.timedJoin(task, deadlineNanos - System.nanoTime());
+            } catch (InterruptedException interruption) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
     }
@@ -197,7 +211,7 @@ public final class LeaderElection implements AutoCloseable {
 
     /**
      * Leaves the election. If this process leads, the task is interrupted, and another one can lead when the task has
-     * ended, or after 10 seconds.
+     * ended, or after 10 seconds. An interrupt does not shorten that wait. A task that calls this itself is not interrupted.
      */
     @Override
     public void close() {
@@ -207,6 +221,14 @@ public final class LeaderElection implements AutoCloseable {
             isClosed = true;
             last = lease;
             task = leading;
+        }
+        if (task != null && last != null && task == Thread.currentThread()) {
+            RecipeSupport.thread(() -> {
+                        awaitEnd(task);
+                        last.close();
+                    })
+                    .start();
+            return;
         }
         if (task != null) {
             stop(task);

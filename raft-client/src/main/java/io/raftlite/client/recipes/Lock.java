@@ -27,6 +27,9 @@ import java.util.function.BiConsumer;
  * side refuse a token that is smaller than the greatest one it has seen. Reset that one after you have restored a
  * backup into a new cluster, which counts from 1 again.
  *
+ * <p>If somebody deletes the key of a lock, the next waiter gets it at once. The holder loses it only at its next renewal,
+ * within about a third of the TTL.
+ *
  * <p>A lost lock never comes back: {@link #isHeld()} stays false, and {@link #onLost} notifies you. Locks are not
  * reentrant: a thread that has acquired one is refused at once if it asks again through the same client, until any
  * thread has closed it. Thread-safe.
@@ -80,6 +83,7 @@ public final class Lock implements AutoCloseable {
             try {
                 place = call.client.takePlace(call.name, call.process, lease, left);
                 long token = call.await(place.first());
+                lease.requireKey(call.name + "/" + RecipeSupport.number(token));
                 check.accept(place, lease);
                 return new Lock(call, lease, place, token);
             } catch (RuntimeException | Error failure) {
@@ -129,8 +133,9 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Returns whether this lock is certainly held now. The result may be out of date when you act on it, if the process
-     * is paused in between: that is what the token is for. It depends on clocks as {@link Lease#isAlive} does.
+     * Returns whether this lock is certainly held now, unless its key was deleted since the last renewal.
+     * The result may be out of date when you act on it, if the process is paused in between:
+     * that is what the token is for. It depends on clocks as {@link Lease#isAlive} does.
      */
     public boolean isHeld() {
         return lease.isAlive();
@@ -151,7 +156,8 @@ public final class Lock implements AutoCloseable {
     @Override
     public void close() {
         forget.run();
-        place.close();
+        // The shared lease stays in the cluster. It is closed first, or the release could be taken for a loss.
         lease.close();
+        place.close();
     }
 }

@@ -8,7 +8,6 @@ import io.raftlite.client.Transaction;
 import io.raftlite.client.Watch;
 import io.raftlite.client.recipes.Acquisition.Mode;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -77,7 +76,7 @@ public final class Permit implements AutoCloseable {
 
     private static void enter(Acquisition call, Place place, Lease lease, int permits) {
         long token = call.await(place.taken());
-        String number = String.format(Locale.ROOT, "%020d", token);
+        String number = RecipeSupport.number(token);
         if (!maySkipQueue(call, number, permits)) {
             if (permits == READERS && !place.first().isDone()) {
                 call.refuseIfHeld(Mode.READ, " to read, and a writer waits for that");
@@ -96,6 +95,7 @@ public final class Permit implements AutoCloseable {
         if (!call.await(entry.submit()).isDone()) {
             throw call.lost();
         }
+        lease.requireKey(call.name + HOLDERS + number);
     }
 
     /** Returns whether the waiter with this number may take a permit without being first in the queue. */

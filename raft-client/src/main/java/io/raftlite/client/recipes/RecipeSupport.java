@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -53,6 +54,11 @@ final class RecipeSupport {
     /** Tries again after a pause. */
     static void retryLater(Runnable attempt) {
         var unused = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
+    }
+
+    /** Returns a token as the end of a key in a queue. */
+    static String number(long token) {
+        return String.format(Locale.ROOT, "%020d", token);
     }
 
     /** Returns the process id and the host name. */

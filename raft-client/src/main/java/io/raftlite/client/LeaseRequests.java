@@ -1,0 +1,133 @@
+package io.raftlite.client;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.Json;
+import io.raftlite.common.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests that open, renew, check and end leases. {@link LeaseRenewer} decides when. */
+final class LeaseRequests {
+    /** A renewal that has failed, or has no response, is sent again after the TTL divided by this. */
+    static final int RETRY_DIVISOR = 30;
+
+    /** The second request of a renewal gives each node the TTL divided by this. */
+    private static final int ATTEMPT_TIMEOUT_DIVISOR = 6;
+
+    private static final String PATH = "/api/v1/leases";
+    private static final Duration MAX_ATTEMPT = Duration.ofMinutes(1);
+    private static final Duration MAX_HEDGE_DELAY = Duration.ofSeconds(3);
+    private static final Duration END_PAUSE = Duration.ofMillis(500);
+
+    private final ClientContext cluster;
+
+    LeaseRequests(ClientContext cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Opens leases that have the same time to live. */
+    CompletableFuture<NodeResponse> open(List<LeaseState> leases) {
+        JsonObject body = leases.size() == 1 ? Json.of("lease", leases.get(0).id()) : ids(leases);
+        body.addProperty("ttl", LeaseRenewer.text(leases.get(0).ttl()));
+        return cluster.leader().send(ClientRequest.post(PATH, body).repeatable());
+    }
+
+    private static JsonObject ids(List<LeaseState> leases) {
+        JsonArray ids = new JsonArray();
+        leases.forEach(lease -> ids.add(lease.id()));
+        JsonObject body = new JsonObject();
+        body.add("leases", ids);
+        return body;
+    }
+
+    /**
+     * Renews leases with a hedged request, because a slow node looks like a dead one. The first request waits for as long as its
+     * response can save the leases. If it takes a while, a second one tries the nodes in quick succession.
+     *
+     * @param outcome receives the first response or failure, and after a failure also a response to the other request
+     */
+    void renew(
+            List<LeaseState> leases, long begunNanos, BiConsumer<@Nullable NodeResponse, @Nullable Throwable> outcome) {
+        long leftNanos = Long.MAX_VALUE;
+        Duration ttl = leases.get(0).ttl();
+        for (LeaseState lease : leases) {
+            leftNanos = Math.min(leftNanos, lease.leftNanos(begunNanos));
+            ttl = Durations.min(ttl, lease.ttl());
+        }
+        ClientRequest request = ClientRequest.post(PATH + "/renew", ids(leases)).repeatable();
+        Deadline deadline = Deadline.in(Duration.ofNanos(leftNanos), begunNanos);
+        Duration attempt = ttl.dividedBy(ATTEMPT_TIMEOUT_DIVISOR);
+        AtomicBoolean hasOutcome = new AtomicBoolean();
+        AtomicBoolean hasResponse = new AtomicBoolean();
+        BiConsumer<@Nullable NodeResponse, @Nullable Throwable> report = (response, failure) -> {
+            boolean isFirst = !hasOutcome.getAndSet(true);
+            if (response == null ? isFirst : !hasResponse.getAndSet(true)) {
+                outcome.accept(response, failure);
+            }
+        };
+        cluster.caller()
+                .later(
+                        Durations.min(ttl.dividedBy(RETRY_DIVISOR), MAX_HEDGE_DELAY)
+                                .toNanos(),
+                        () -> {
+                            if (!hasOutcome.get()) {
+                                var unused = cluster.leader()
+                                        .sendSoon(request, deadline, attempt)
+                                        .whenComplete(report);
+                            }
+                        });
+        var unused = cluster.leader().send(request, deadline, MAX_ATTEMPT).whenComplete(report);
+    }
+
+    /** Returns whether a key certainly does not exist. The reads of many plain keys share a batch. */
+    CompletableFuture<Boolean> isDeleted(String key, Duration ttl) {
+        Deadline deadline = Deadline.in(Durations.min(ttl, cluster.timeout()));
+        if (StoreRequests.isPlain(key)) {
+            return cluster.leader()
+                    .send(StoreRequests.get(key, ReadOptions.LINEARIZABLE), deadline, MAX_ATTEMPT)
+                    .handle((response, failure) -> failure != null
+                            && ClientFutures.toClientException(failure).code().equals("not-found"));
+        }
+        return cluster.leader()
+                .send(StoreRequests.scan(key, "", 1, ""), deadline, MAX_ATTEMPT)
+                .handle((response, failure) -> response != null
+                        && StoreRequests.page(response.json()).items().stream()
+                                .noneMatch(item -> item.key().equals(key)));
+    }
+
+    /** Ends a lease. A refusal by a proxy is retried for the client's timeout, because others may wait for its keys. */
+    CompletableFuture<?> end(LeaseState lease) {
+        CompletableFuture<NodeResponse> ended = new CompletableFuture<>();
+        ClientRequest request = ClientRequest.delete(PATH + "/" + lease.id());
+        retryRefusal(request, cluster.leader().send(request), Deadline.in(cluster.timeout()), ended);
+        return ended;
+    }
+
+    private void retryRefusal(
+            ClientRequest request,
+            CompletableFuture<NodeResponse> sent,
+            Deadline deadline,
+            CompletableFuture<NodeResponse> ended) {
+        var unused = sent.whenComplete((response, failure) -> {
+            if (failure == null) {
+                ended.complete(response);
+            } else if (ClientFutures.toClientException(failure).code().equals("no-node")
+                    && deadline.left().compareTo(END_PAUSE) > 0) {
+                cluster.caller()
+                        .later(
+                                END_PAUSE.toNanos(),
+                                () -> retryRefusal(request, cluster.leader().send(request, deadline), deadline, ended));
+            } else {
+                ended.completeExceptionally(failure);
+            }
+        });
+    }
+}
