@@ -24,6 +24,7 @@ import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.doctor.ZoneFindings;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
@@ -46,6 +47,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -131,7 +133,7 @@ public final class ClusterAdmin {
     /** For this library only. */
     @SuppressWarnings("exports")
     public ClusterAdmin(AdminRequests requests) {
-        this(new MemberChanges(requests, false, OptionalLong.empty(), progress -> {}));
+        this(new MemberChanges(requests, false, OptionalLong.empty(), ProgressListener.NONE));
     }
 
     private ClusterAdmin(MemberChanges changes) {
@@ -171,7 +173,11 @@ public final class ClusterAdmin {
      */
     public ClusterAdmin reportingTo(Consumer<Progress> listener) {
         Objects.requireNonNull(listener, "listener");
-        return new ClusterAdmin(new MemberChanges(cluster, changes.isForced(), changes.index(), listener));
+        return new ClusterAdmin(new MemberChanges(cluster, changes.isForced(), changes.index(), adapt(listener)));
+    }
+
+    static ProgressListener adapt(Consumer<Progress> listener) {
+        return (step, bytes, totalBytes) -> listener.accept(new Progress(step, bytes, totalBytes));
     }
 
     /**
@@ -492,7 +498,7 @@ public final class ClusterAdmin {
      * @throws IOException if the file exists or cannot be written
      */
     public Backup backup(Path file, CopyOption... options) throws IOException {
-        return new BackupClient(cluster, changes.transfers()).toFile(file, options);
+        return saved(new BackupClient(cluster, changes.transfers()).toFile(file, options));
     }
 
     /**
@@ -501,7 +507,11 @@ public final class ClusterAdmin {
      * @throws IOException if the stream cannot be written
      */
     public Backup backup(OutputStream stream) throws IOException {
-        return new BackupClient(cluster, changes.transfers()).toStream(stream);
+        return saved(new BackupClient(cluster, changes.transfers()).toStream(stream));
+    }
+
+    private static Backup saved(BackupClient.Backup backup) {
+        return new Backup(backup.bytes(), backup.sha256());
     }
 
     /**
@@ -698,7 +708,9 @@ public final class ClusterAdmin {
      * @throws IOException if the file cannot be read
      */
     public Restored restore(Path file) throws IOException {
-        return new BackupClient(cluster, changes.transfers()).restore(file, changes.isForced());
+        BackupClient.Restored restored =
+                new BackupClient(cluster, changes.transfers()).restore(file, changes.isForced());
+        return new Restored(restored.index(), restored.keys());
     }
 
     /**
@@ -712,7 +724,11 @@ public final class ClusterAdmin {
      */
     public SortedMap<String, Backup> backupGroups(Path directory, CopyOption... options) throws IOException {
         requireGroups("backup()");
-        return GroupsBackup.begin(cluster, listGroups(), directory, options).saveAll();
+        SortedMap<String, Backup> backups = new TreeMap<>();
+        GroupsBackup.begin(cluster, listGroups(), directory, options)
+                .saveAll()
+                .forEach((group, backup) -> backups.put(group, saved(backup)));
+        return backups;
     }
 
     /**

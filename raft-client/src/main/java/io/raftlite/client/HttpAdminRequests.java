@@ -1,12 +1,12 @@
 package io.raftlite.client;
 
-import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import java.net.URI;
 import java.nio.file.Path;
@@ -53,13 +53,13 @@ record HttpAdminRequests(RaftClient client, ClientContext cluster, Optional<Dura
     }
 
     @Override
-    public Optional<NodeResponse> download(URI node, String path, StreamingCall.Sink sink, Consumer<Progress> progress)
+    public Optional<NodeResponse> download(URI node, String path, StreamingCall.Sink sink, ProgressListener progress)
             throws HttpFailure {
         return new StreamingCall(cluster.caller(), timeout(), node, progress).download(path, sink);
     }
 
     @Override
-    public NodeResponse upload(URI node, String path, Path file, long sizeBytes, Consumer<Progress> progress)
+    public NodeResponse upload(URI node, String path, Path file, long sizeBytes, ProgressListener progress)
             throws HttpFailure {
         return new StreamingCall(cluster.caller(), timeout(), node, progress).upload(path, file, sizeBytes);
     }

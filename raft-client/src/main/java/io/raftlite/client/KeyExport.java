@@ -4,6 +4,8 @@ import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.BackupClient;
 import io.raftlite.client.admin.BackupExport;
+import io.raftlite.client.admin.Exported;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.common.AtomicFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,28 +40,28 @@ public final class KeyExport {
     private final @Nullable AdminRequests cluster;
     private final @Nullable Path backup;
     private final String prefix;
-    private final Consumer<Progress> progress;
+    private final ProgressListener progress;
 
     private KeyExport(
-            @Nullable AdminRequests cluster, @Nullable Path backup, String prefix, Consumer<Progress> progress) {
+            @Nullable AdminRequests cluster, @Nullable Path backup, String prefix, ProgressListener progress) {
         this.cluster = cluster;
         this.backup = backup;
         this.prefix = StoreRequests.requireText("prefix", prefix);
-        this.progress = Objects.requireNonNull(progress, "listener");
+        this.progress = progress;
     }
 
     static KeyExport of(AdminRequests cluster, String prefix) {
-        return new KeyExport(cluster, null, prefix, step -> {});
+        return new KeyExport(cluster, null, prefix, ProgressListener.NONE);
     }
 
     /** Returns the export of the keys in the backup of a store, which needs no cluster. The empty prefix takes all keys. */
     public static KeyExport ofBackup(Path backup, String prefix) {
-        return new KeyExport(null, Objects.requireNonNull(backup, "backup"), prefix, step -> {});
+        return new KeyExport(null, Objects.requireNonNull(backup, "backup"), prefix, ProgressListener.NONE);
     }
 
     /** Returns an export that reports its progress, on the thread that runs it. */
     public KeyExport reportingTo(Consumer<Progress> listener) {
-        return new KeyExport(cluster, backup, prefix, listener);
+        return new KeyExport(cluster, backup, prefix, ClusterAdmin.adapt(Objects.requireNonNull(listener, "listener")));
     }
 
     /**
@@ -71,7 +73,7 @@ public final class KeyExport {
      */
     public Result to(Path file, CopyOption... options) throws IOException {
         if (cluster != null) {
-            return new BackupClient(cluster, progress).exportToFile(prefix, file, options);
+            return result(new BackupClient(cluster, progress).exportToFile(prefix, file, options));
         }
         AtomicReference<Result> result = new AtomicReference<>();
         AtomicFile.write(file, (empty, temporary) -> result.set(to(Channels.newOutputStream(empty))), options);
@@ -81,8 +83,13 @@ public final class KeyExport {
     /** Writes to a stream, which stays open. It throws like {@link #to(Path, CopyOption...)}; then discard what was written. */
     public Result to(OutputStream stream) throws IOException {
         Objects.requireNonNull(stream, "stream");
-        return cluster != null
-                ? new BackupClient(cluster, progress).exportToStream(prefix, stream)
-                : BackupExport.write(Objects.requireNonNull(backup), prefix, stream, progress);
+        return result(
+                cluster != null
+                        ? new BackupClient(cluster, progress).exportToStream(prefix, stream)
+                        : BackupExport.write(Objects.requireNonNull(backup), prefix, stream, progress));
+    }
+
+    private static Result result(Exported exported) {
+        return new Result(exported.keys(), exported.index());
     }
 }

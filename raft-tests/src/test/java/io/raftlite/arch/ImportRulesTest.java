@@ -11,6 +11,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.KeyExport;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -270,6 +272,17 @@ final class ImportRulesTest {
             .callMethod(CompletableFuture.class, "orTimeout", long.class, TimeUnit.class)
             .orShould()
             .callMethod(CompletableFuture.class, "completeOnTimeout", Object.class, long.class, TimeUnit.class);
+
+    /** These two call the plumbing, so any use of them there, also of a nested record, closes a circle. */
+    @ArchTest
+    static final ArchRule the_plumbing_of_the_client_does_not_know_its_callers = noClasses()
+            .that()
+            .resideInAPackage("io.raftlite.client.*")
+            .and()
+            .resideOutsideOfPackages(CLIENT_CLI, "io.raftlite.client.recipes")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(ClusterAdmin.class, KeyExport.class);
 
     private static List<String> with(List<String> allowed, String... more) {
         return Stream.concat(allowed.stream(), Stream.of(more)).toList();

@@ -2,7 +2,6 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
-import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
@@ -16,6 +15,7 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Endpoint;
 import java.io.IOException;
@@ -134,7 +134,7 @@ final class SimAdminRequests implements AdminRequests {
     }
 
     @Override
-    public Optional<NodeResponse> download(URI node, String path, StreamingCall.Sink sink, Consumer<Progress> progress)
+    public Optional<NodeResponse> download(URI node, String path, StreamingCall.Sink sink, ProgressListener progress)
             throws HttpFailure {
         SimHttp.Reply reply = SimJdk.join(inThread(() -> run.backups().download(node)));
         if (!reply.isOk()) {
@@ -149,7 +149,7 @@ final class SimAdminRequests implements AdminRequests {
     }
 
     @Override
-    public NodeResponse upload(URI node, String path, Path file, long sizeBytes, Consumer<Progress> progress)
+    public NodeResponse upload(URI node, String path, Path file, long sizeBytes, ProgressListener progress)
             throws HttpFailure {
         if (isInterrupted.getAsBoolean()) {
             throw new Unavailable("the operator has interrupted it", "closed", "");

@@ -1,7 +1,6 @@
 package io.raftlite.client.admin;
 
 import com.google.gson.JsonObject;
-import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Watch;
@@ -10,6 +9,7 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
@@ -52,12 +52,11 @@ public interface AdminRequests extends AutoCloseable {
     CompletableFuture<NodeResponse> get(URI node, String path, Duration timeout);
 
     /** Passes the body of a response to a sink, and blocks until it has ended. Returns the response only if it is a refusal. */
-    Optional<NodeResponse> download(URI node, String path, StreamingCall.Sink sink, Consumer<Progress> progress)
+    Optional<NodeResponse> download(URI node, String path, StreamingCall.Sink sink, ProgressListener progress)
             throws HttpFailure;
 
     /** Sends a file, and blocks while the node works on it. */
-    NodeResponse upload(URI node, String path, Path file, long sizeBytes, Consumer<Progress> progress)
-            throws HttpFailure;
+    NodeResponse upload(URI node, String path, Path file, long sizeBytes, ProgressListener progress) throws HttpFailure;
 
     /** Follows the changes of all keys from now on. */
     Watch watchAllKeys(Consumer<KeyChange> listener);

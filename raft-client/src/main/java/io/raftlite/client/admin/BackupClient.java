@@ -1,15 +1,12 @@
 package io.raftlite.client.admin;
 
 import com.google.gson.JsonObject;
-import io.raftlite.client.ClusterAdmin.Backup;
-import io.raftlite.client.ClusterAdmin.Progress;
-import io.raftlite.client.ClusterAdmin.Restored;
-import io.raftlite.client.KeyExport;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
@@ -33,7 +30,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.OptionalLong;
 import okio.Buffer;
 import okio.BufferedSource;
 import okio.HashingSource;
@@ -46,8 +43,14 @@ public final class BackupClient {
     private static final int MAX_NODES = 256;
     private static final int PART_BYTES = 1 << 16;
 
+    /** A backup that is complete. */
+    public record Backup(long bytes, String sha256) {}
+
+    /** The index of a restore, and the number of keys if it was of a store. */
+    public record Restored(long index, OptionalLong keys) {}
+
     private final AdminRequests cluster;
-    private final Consumer<Progress> progress;
+    private final ProgressListener progress;
     private final List<URI> nodes;
     private final List<String> reasons = new ArrayList<>();
     private Advice hint = Advice.SEE_STATUS;
@@ -57,9 +60,9 @@ public final class BackupClient {
     /** The request of an export; null for a backup. */
     private @Nullable String exportPath;
 
-    private KeyExport.Result exported = new KeyExport.Result(0, 0);
+    private Exported exported = new Exported(0, 0);
 
-    public BackupClient(AdminRequests cluster, Consumer<Progress> progress) {
+    public BackupClient(AdminRequests cluster, ProgressListener progress) {
         cluster.requireOpen();
         this.cluster = cluster;
         this.progress = progress;
@@ -86,14 +89,14 @@ public final class BackupClient {
     }
 
     /** Like {@link #toFile}, for the keys with a prefix. */
-    public KeyExport.Result exportToFile(String prefix, Path file, CopyOption... options) throws IOException {
+    public Exported exportToFile(String prefix, Path file, CopyOption... options) throws IOException {
         exportPath = exportPath(prefix);
         var unused = toFile(file, options);
         return exported;
     }
 
     /** Like {@link #toStream}, for the keys with a prefix. */
-    public KeyExport.Result exportToStream(String prefix, OutputStream target) throws IOException {
+    public Exported exportToStream(String prefix, OutputStream target) throws IOException {
         exportPath = exportPath(prefix);
         var unused = toStream(target);
         return exported;
@@ -185,7 +188,7 @@ public final class BackupClient {
         ExportEnds ends = new ExportEnds();
         for (bytes = 0; hashed.read(part, PART_BYTES) >= 0; ) {
             bytes += part.size();
-            progress.accept(new Progress("receiving the " + noun(), bytes, totalBytes));
+            progress.report("receiving the " + noun(), bytes, totalBytes);
             if (exportPath != null) {
                 part.copyTo(ends);
             }
@@ -200,7 +203,7 @@ public final class BackupClient {
             throw new EOFException("the response has ended after " + bytes + " of " + totalBytes + " bytes");
         }
         if (exportPath != null) {
-            exported = new KeyExport.Result(ends.keys(), ends.requireComplete());
+            exported = new Exported(ends.keys(), ends.requireComplete());
         }
         sha256 = hashed.hash().hex();
     }

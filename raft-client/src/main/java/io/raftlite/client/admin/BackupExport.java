@@ -1,7 +1,6 @@
 package io.raftlite.client.admin;
 
-import io.raftlite.client.ClusterAdmin.Progress;
-import io.raftlite.client.KeyExport;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.protocol.ExportWriter;
 import io.raftlite.protocol.StoreBackup;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /** Exports keys from the backup of a store, without a node. */
 public final class BackupExport {
@@ -20,9 +18,9 @@ public final class BackupExport {
     private BackupExport() {}
 
     /** Verifies the whole file first, so that nothing is written from a damaged one. */
-    public static KeyExport.Result write(Path file, String prefix, OutputStream target, Consumer<Progress> progress)
+    public static Exported write(Path file, String prefix, OutputStream target, ProgressListener progress)
             throws IOException {
-        progress.accept(new Progress("checking the backup", 0, 0));
+        progress.report("checking the backup", 0, 0);
         long index = verify(file).origin().index().orElse(0L);
         ExportWriter lines = new ExportWriter(target, prefix, index);
         AtomicLong keys = new AtomicLong();
@@ -30,12 +28,12 @@ public final class BackupExport {
             if (item.key().startsWith(prefix)) {
                 lines.write(item);
                 if (keys.incrementAndGet() % KEYS_PER_REPORT == 0) {
-                    progress.accept(new Progress("exported " + keys + " keys", 0, 0));
+                    progress.report("exported " + keys + " keys", 0, 0);
                 }
             }
         });
         lines.end();
-        return new KeyExport.Result(keys.get(), index);
+        return new Exported(keys.get(), index);
     }
 
     private static BackupFile verify(Path file) throws IOException {

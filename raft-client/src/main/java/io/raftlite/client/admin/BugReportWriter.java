@@ -10,6 +10,7 @@ import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
@@ -133,7 +134,8 @@ public final class BugReportWriter {
     private Page get(URI node, String path) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         try {
-            String failure = cluster.download(node, path, (source, totalBytes) -> read(source, body), progress -> {})
+            String failure = cluster.download(
+                            node, path, (source, totalBytes) -> read(source, body), ProgressListener.NONE)
                     .map(no -> no.code().equals("no-such-path") ? "its version is too old for that" : no.reason())
                     .orElse("");
             return new Page(body.toString(StandardCharsets.UTF_8), failure);

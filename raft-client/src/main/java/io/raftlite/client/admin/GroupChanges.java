@@ -2,7 +2,6 @@ package io.raftlite.client.admin;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.ClientRequest;
@@ -22,7 +21,7 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * Creates, moves and deletes groups, for {@link ClusterAdmin}.
+ * Creates, moves and deletes groups, for {@code ClusterAdmin}.
  *
  * <p>A paused node may execute an attempt long after another attempt has succeeded, when the name belongs to the next group. So
  * each operation reads the catalog once, and all its attempts say what it has seen. They do so in the query, because nodes of

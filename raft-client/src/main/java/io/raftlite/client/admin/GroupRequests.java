@@ -1,6 +1,5 @@
 package io.raftlite.client.admin;
 
-import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Groups.Node;
@@ -40,7 +39,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists groups, for {@link ClusterAdmin}. */
+/** Lists groups, for {@code ClusterAdmin}. */
 public record GroupRequests(AdminRequests cluster) {
 
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(3);

@@ -1,7 +1,7 @@
 package io.raftlite.client.admin;
 
-import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
+import io.raftlite.client.http.ProgressListener;
 import java.io.IOException;
 import java.nio.file.CopyOption;
 import java.nio.file.FileAlreadyExistsException;
@@ -46,11 +46,11 @@ public final class GroupsBackup {
         return Manifest.backup(directory, group);
     }
 
-    public ClusterAdmin.Backup save(String group) throws IOException {
+    public BackupClient.Backup save(String group) throws IOException {
         Path file = file(group);
         try (AdminRequests members = cluster.group(group)) {
-            ClusterAdmin.Backup backup =
-                    new BackupClient(members, progress -> {}).toFile(file.toAbsolutePath(), options);
+            BackupClient.Backup backup =
+                    new BackupClient(members, ProgressListener.NONE).toFile(file.toAbsolutePath(), options);
             Files.deleteIfExists(Manifest.previous(file));
             return backup;
         }
@@ -62,7 +62,7 @@ public final class GroupsBackup {
     }
 
     /** Saves all groups in turn, and ends. */
-    public SortedMap<String, ClusterAdmin.Backup> saveAll() throws IOException {
+    public SortedMap<String, BackupClient.Backup> saveAll() throws IOException {
         try {
             return EachGroup.run(groups(), this::save);
         } finally {

@@ -1,13 +1,14 @@
 package io.raftlite.client.admin;
 
-import io.raftlite.client.ClusterAdmin.Restored;
 import io.raftlite.client.Groups;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.admin.BackupClient.Restored;
 import io.raftlite.client.admin.RestorePlan.Choice;
 import io.raftlite.client.admin.RestorePlan.Problem;
 import io.raftlite.client.admin.RestorePlan.Reason;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
 import io.raftlite.placement.Overview;
 import io.raftlite.placement.Planner;
@@ -171,7 +172,7 @@ public final class GroupsRestore {
             }
             try {
                 return new Outcome(
-                        Optional.of(new BackupClient(members, progress -> {}).restore(item.file(), isForced)),
+                        Optional.of(new BackupClient(members, ProgressListener.NONE).restore(item.file(), isForced)),
                         names(nodes));
             } catch (Refused refused) {
                 if (!refused.code().equals("not-empty")
@@ -199,7 +200,7 @@ public final class GroupsRestore {
         boolean hasBackup = true;
         boolean hasLeader;
         try {
-            BackupClient upload = new BackupClient(cluster, progress -> {});
+            BackupClient upload = new BackupClient(cluster, ProgressListener.NONE);
             hasLeader = changes.createFromBackup(
                     upload, group, kind(choice), nodes, choice.item().file(), TRANSFER_TIMEOUT);
         } catch (Refused refused) {
@@ -237,7 +238,7 @@ public final class GroupsRestore {
     private static boolean hasKeysOf(AdminRequests group, Path backup) throws IOException {
         Path current = Files.createTempFile("raft-client", ".backup");
         try {
-            new BackupClient(group, progress -> {}).toFile(current, StandardCopyOption.REPLACE_EXISTING);
+            new BackupClient(group, ProgressListener.NONE).toFile(current, StandardCopyOption.REPLACE_EXISTING);
             return BackupFile.hashOfKeys(current).equals(BackupFile.hashOfKeys(backup));
         } finally {
             Files.deleteIfExists(current);

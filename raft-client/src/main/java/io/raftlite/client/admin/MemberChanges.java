@@ -1,8 +1,6 @@
 package io.raftlite.client.admin;
 
 import com.google.gson.JsonObject;
-import io.raftlite.client.ClusterAdmin;
-import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.Members;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
@@ -12,6 +10,7 @@ import io.raftlite.client.doctor.MemberAdvice;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
@@ -32,11 +31,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Changes the members of a cluster, for {@link ClusterAdmin}.
+ * Changes the members of a cluster, for {@code ClusterAdmin}.
  *
  * @param index refuses all changes unless the configuration still has this index
  */
-public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLong index, Consumer<Progress> transfers) {
+public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLong index, ProgressListener transfers) {
     static final String PATH = "/api/v1/members";
 
     private static final long PAUSE_MILLIS = 200;
@@ -288,14 +287,14 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
         /** Only the new member knows how much of a snapshot it has. It may be out of reach, so nothing waits for its status. */
         private void report(Member newMember) {
             if (!newMember.installing()) {
-                transfers.accept(new Progress(newMember.name() + " catches up", 0, 0));
+                transfers.report(newMember.name() + " catches up", 0, 0);
             } else if (status.isDone()) {
                 Optional<StatusResponse.Receiving> receiving =
                         status.join().snapshot().receiving();
-                transfers.accept(new Progress(
+                transfers.report(
                         newMember.name() + " receives a snapshot",
                         receiving.map(StatusResponse.Receiving::bytes).orElse(0L),
-                        receiving.map(StatusResponse.Receiving::totalBytes).orElse(0L)));
+                        receiving.map(StatusResponse.Receiving::totalBytes).orElse(0L));
                 status = cluster.status(newMember.url());
             }
         }

@@ -1,7 +1,6 @@
 package io.raftlite.client.admin;
 
 import com.google.gson.JsonObject;
-import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Repair;
@@ -11,6 +10,7 @@ import io.raftlite.client.doctor.RepairState.Next;
 import io.raftlite.client.doctor.StatusReport;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
@@ -56,7 +56,7 @@ public final class NodeRepair {
             EnumSet.of(Next.NO_QUORUM, Next.ONLY_OUTDATED, Next.SPLIT, Next.DOWN, Next.OPEN_FAILED);
 
     private final AdminRequests cluster;
-    private final Consumer<Progress> progress;
+    private final ProgressListener progress;
     private final RepairSurvey survey;
 
     /** The groups in which the member has needed a repair, each with its first cause. */
@@ -252,8 +252,7 @@ public final class NodeRepair {
         if (!done.isEmpty() && causes.size() > 1) {
             notes.accept(survey.name() + " is back" + DisplayText.inGroups(done) + " (" + count + ")");
         }
-        progress.accept(
-                new Progress(survey.name() + (causes.size() > 1 ? " is back in " + count : " catches up"), 0, 0));
+        progress.report(survey.name() + (causes.size() > 1 ? " is back in " + count : " catches up"), 0, 0);
         return !done.isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.raftlite.client.admin;
 
-import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClientException.Refused;
@@ -19,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Asks the {@link Planner} about one overview of the cluster, for {@link ClusterAdmin}. */
+/** Asks the {@link Planner} about one overview of the cluster, for {@code ClusterAdmin}. */
 public record PlacementRequests(OverviewResponse overview) {
     /** Asks twice if a node seems down, because it may only be busy. */
     public static PlacementRequests of(AdminRequests cluster) {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
@@ -26,7 +25,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Asks the survivors to plan a recovery, for {@link ClusterAdmin}. Each asks the nodes that it knows. One that lags may not know a
+ * Asks the survivors to plan a recovery, for {@code ClusterAdmin}. Each asks the nodes that it knows. One that lags may not know a
  * newer member with more data, and a lost founder on an empty disk knows only the other founders. So all endpoints are asked.
  */
 public record RecoveryRequests(AdminRequests cluster) {

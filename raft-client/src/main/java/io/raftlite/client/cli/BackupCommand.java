@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.admin.BackupClient;
 import io.raftlite.client.admin.BackupFile;
 import io.raftlite.client.admin.BackupSet;
 import io.raftlite.client.admin.GroupsBackup;
@@ -110,7 +111,8 @@ final class BackupCommand extends Subcommand {
                         context().admin().requests(), AllGroups.list(context()), directory, options));
         context().note("note: each group is saved at its own moment");
         int exitCode = AllGroups.run(context(), backup.groups(), AllGroups.CONCURRENCY, (group, one) -> {
-            print(one, backup.file(group), backup.save(group));
+            BackupClient.Backup saved = backup.save(group);
+            print(one, backup.file(group), new ClusterAdmin.Backup(saved.bytes(), saved.sha256()));
             ExpiringKeys.note(backup.file(group)).ifPresent(one::note);
             return ExitCode.DONE;
         });

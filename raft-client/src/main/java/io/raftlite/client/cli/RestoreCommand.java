@@ -164,8 +164,10 @@ final class RestoreCommand extends Subcommand {
                     Map.of("unchanged", true), "has the keys of this backup already: " + item.describe(Instant.now()));
             return;
         }
-        print(context, outcome.restored().get(), Optional.of(item));
-        fencingTokenWarning(item.header(), outcome.restored().get()).ifPresent(context::note);
+        var restored = new ClusterAdmin.Restored(
+                outcome.restored().get().index(), outcome.restored().get().keys());
+        print(context, restored, Optional.of(item));
+        fencingTokenWarning(item.header(), restored).ifPresent(context::note);
     }
 
     private int restoreOne(BackupSet set, String group) throws IOException {

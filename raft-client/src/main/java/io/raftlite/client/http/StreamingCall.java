@@ -1,6 +1,5 @@
 package io.raftlite.client.http;
 
-import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.StatusResponse;
@@ -18,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.MediaType;
 import okhttp3.RequestBody;
@@ -56,14 +54,14 @@ public final class StreamingCall {
     private final HttpCaller caller;
     private final Duration clientTimeout;
     private final URI node;
-    private final Consumer<Progress> progress;
+    private final ProgressListener progress;
 
     private final AtomicBoolean hasLineFeed = new AtomicBoolean();
     private volatile long sentBytes;
     private long uploadBytes;
     private URI polled;
 
-    public StreamingCall(HttpCaller caller, Duration clientTimeout, URI node, Consumer<Progress> progress) {
+    public StreamingCall(HttpCaller caller, Duration clientTimeout, URI node, ProgressListener progress) {
         this.caller = caller;
         this.clientTimeout = clientTimeout;
         this.node = node;
@@ -150,7 +148,7 @@ public final class StreamingCall {
                 }
                 if (sentBytes != seenBytes) {
                     seenBytes = sentBytes;
-                    progress.accept(new Progress("sending the backup", seenBytes, uploadBytes));
+                    progress.report("sending the backup", seenBytes, uploadBytes);
                     deadline = Deadline.in(timeout);
                     oldDeadline = Deadline.in(oldTimeout);
                 } else if (status.isDone()) {
@@ -226,16 +224,21 @@ public final class StreamingCall {
         if (status.transfers().getAsLong() == 0) {
             return false;
         }
-        progress.accept(uploadBytes == 0 ? new Progress("the node copies its state", 0, 0) : restoring(status));
+        if (uploadBytes == 0) {
+            progress.report("the node copies its state", 0, 0);
+        } else {
+            reportRestore(status);
+        }
         return true;
     }
 
-    private static Progress restoring(StatusResponse status) {
+    private void reportRestore(StatusResponse status) {
         StatusResponse.Restoring restore = status.restoring().orElse(new StatusResponse.Restoring(0, 0));
         if (restore.bytes() < restore.totalBytes()) {
-            return new Progress("replicating the backup", restore.bytes(), restore.totalBytes());
+            progress.report("replicating the backup", restore.bytes(), restore.totalBytes());
+            return;
         }
-        return new Progress(
+        progress.report(
                 restore.totalBytes() > 0 ? "the members read the backup" : "the node works on the backup", 0, 0);
     }
 }
