@@ -479,7 +479,7 @@ public final class ClusterAdmin {
 
     /** Makes this node save a snapshot and shorten its log. */
     public Snapshot snapshot(String id) {
-        URI node = MemberLists.find(status().nodes(), id, NodeStatus::id, NodeStatus::name)
+        URI node = MemberLists.find(StatusCollector.awaitStatus(cluster).nodes(), id, NodeStatus::id, NodeStatus::name)
                 .map(NodeStatus::url)
                 .orElseThrow(() -> new Refused("there is no node '" + id + "'", "no-such-node", Advice.SEE_STATUS));
         var unused = cluster.call(node, ClientRequest.get(StatusResponse.PATH));

@@ -13,6 +13,8 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RetryPolicy;
+import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
@@ -39,8 +41,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends one request to the leader: tries one node after the other, until one responds or the timeout expires.
  *
- * <p>A request that was certainly not done is tried again. So are reads, and writes that nodes recognise when they are
- * repeated. Any other write is not repeated if it may have been done. After one attempt with an unknown outcome, a
+ * <p>{@link RetryPolicy} decides whether it is tried again. After one attempt with an unknown outcome, a
  * later "not done" does not change that, because it is only about the later attempt.
  *
  * <p>At first, followers name the leader instead of forwarding the request. After a node could not be reached, nodes
@@ -52,8 +53,9 @@ final class LeaderRequest implements Attempt.Reply {
     /** The code for a command whose result the cluster no longer keeps. */
     static final String SEEN = "already-seen";
 
-    private static final int FIRST_PAUSE_MILLIS = 50;
-    private static final int LAST_PAUSE_MILLIS = 500;
+    /** Only between this class and the session, which must not wait for that quota. Programs get {@code overloaded}. */
+    static final String SESSION_QUOTA = "session-quota";
+
     private static final int MAX_HOPS = 3;
     private static final String UNKNOWN = "outcome-unknown";
     private static final String UNKNOWN_GROUP = "unknown-group";
@@ -99,6 +101,7 @@ final class LeaderRequest implements Attempt.Reply {
     private Advice unknownHint = Advice.NONE;
 
     private @Nullable URI currentNode;
+    private boolean isStaleRead;
     private boolean forwarding;
     private int next;
     private int tried;
@@ -135,8 +138,18 @@ final class LeaderRequest implements Attempt.Reply {
         return result;
     }
 
+    /** Like {@link #begin}, for a read that needs no leader, and so stays at the given endpoints. */
+    CompletableFuture<NodeResponse> beginStaleRead() {
+        isStaleRead = true;
+        return begin();
+    }
+
+    private Optional<URI> preferredNode() {
+        return isStaleRead ? endpoints.staleReader() : endpoints.leader();
+    }
+
     private void attempt() {
-        Optional<URI> leader = endpoints.leader();
+        Optional<URI> leader = preferredNode();
         boolean isBypassed = leader.isPresent() && isBypassed(leader.get());
         if (isBypassed && !forwarding) {
             // The given endpoints come first.
@@ -194,7 +207,8 @@ final class LeaderRequest implements Attempt.Reply {
         URI node = Objects.requireNonNull(currentNode);
         note(node, String.valueOf(reason.getMessage()));
         endpoints.forget(node);
-        if (reason.isDistrust()) {
+        Step step = RetryPolicy.of(request).after(reason);
+        if (step == Step.ASK_OTHERS) {
             distrusted.add(node);
         }
         forwarding = true;
@@ -210,16 +224,14 @@ final class LeaderRequest implements Attempt.Reply {
                 refreshMembers.accept(node);
             }
         }
-        if (reason.sent()) {
-            onUnknownOutcome(node + ": " + reason.getMessage(), Advice.NONE);
-        } else {
-            tryNext();
-        }
+        proceed(step, node + ": " + reason.getMessage(), Advice.NONE);
     }
 
     private void onResponse(NodeResponse response) {
         if (request.isCommand() ? response.isSuccess() && response.done().isPresent() : response.isFromNode()) {
-            if (!forwarding) {
+            if (isStaleRead) {
+                endpoints.setStaleReader(response.from());
+            } else if (!forwarding) {
                 endpoints.setLeader(response.from());
             }
             if (endpoints.mayBeOutdated(begunNanos)) {
@@ -228,49 +240,42 @@ final class LeaderRequest implements Attempt.Reply {
             result.complete(response);
             return;
         }
-        response.problem().ifPresentOrElse(problem -> problem(response, problem), () -> onForeignResponse(response));
+        Step step = RetryPolicy.of(request)
+                .after(response, endpoints.hasEncrypted(), request.incarnation().isPresent());
+        response.problem()
+                .ifPresentOrElse(
+                        problem -> onProblem(step, response, problem), () -> onForeignResponse(step, response));
     }
 
     /** Handles a response that no node would send: another server or a proxy is at the address. */
-    private void onForeignResponse(NodeResponse response) {
+    private void onForeignResponse(Step step, NodeResponse response) {
         String message = response.from() + " " + response.reason();
         note(response.from(), response.reason());
         endpoints.forget(response.from());
         Advice hint = response.status() == HttpURLConnection.HTTP_UNAUTHORIZED ? PASSWORD_HINT : Advice.GIVE_ENDPOINTS;
-        if (request.isWrite() ? response.isRefusal() : response.status() < 500) {
+        if (step == Step.FAIL) {
             refuse(new Refused(message, "no-node", hint));
         } else {
-            onUnknownOutcome(message, hint);
+            proceed(step, message, hint);
         }
     }
 
-    private void problem(NodeResponse response, NodeResponse.Problem problem) {
+    private void onProblem(Step step, NodeResponse response, NodeResponse.Problem problem) {
         URI node = response.from();
         notePresence(response);
         if (isGroupUnknown()) {
             refuse(unknownGroup(node));
             return;
         }
-        if (problem.code().equals("not-leader")) {
+        if (step == Step.FOLLOW_LEADER) {
             onNotLeader(response, problem);
             return;
         }
-        if (problem.code().equals(NO_PATH)) {
-            refuse(notServed(node, problem));
-            return;
-        }
-        // While a cluster changes to TLS, the client may also know the https:// address of this node.
-        boolean isElsewhere = problem.code().equals("not-encrypted") && endpoints.hasEncrypted();
-        // Commands in the same batch were refused, because their session is of another cluster.
-        boolean isOfOthers = problem.code().equals(KnownIncarnation.REPLACED)
-                && request.incarnation().isEmpty();
-        Optional<RaftClientException> last =
-                isElsewhere || isOfOthers ? Optional.empty() : permanentError(response.status(), problem);
-        if (last.isPresent()) {
+        if (step == Step.FAIL) {
             if (problem.code().equals(KnownIncarnation.REPLACED)) {
                 request.incarnation().ifPresent(KnownIncarnation::markReplaced);
             }
-            refuse(last.get());
+            refuse(finalError(node, problem));
             return;
         }
         note(node, problem.detail());
@@ -280,18 +285,13 @@ final class LeaderRequest implements Attempt.Reply {
         if (problem.code().equals("no-leader")) {
             refreshMembers.accept(node);
         }
-        boolean isCertain = problem.isNotApplied();
-        if (isCertain) {
+        if (problem.isNotApplied()) {
             leaderWaitNanos = Math.max(leaderWaitNanos, System.nanoTime() - begunNanos);
         }
-        if (!isCertain || !NodeResponse.Problem.isBusy(problem.code())) {
+        if (step != Step.RETRY_LATER) {
             endpoints.forget(node);
         }
-        if (isCertain) {
-            tryNext();
-        } else {
-            onUnknownOutcome(node + ": " + problem.detail(), problem.hint());
-        }
+        proceed(step, node + ": " + problem.detail(), problem.hint());
     }
 
     private void notePresence(NodeResponse response) {
@@ -349,6 +349,7 @@ final class LeaderRequest implements Attempt.Reply {
             tryNext();
             return;
         }
+        isStaleRead = false;
         endpoints.setLeader(leader.get());
         forwarding = !endpoints.canReach(leader.get());
         hops++;
@@ -359,15 +360,15 @@ final class LeaderRequest implements Attempt.Reply {
         }
     }
 
-    /** Continues after an attempt with an unknown outcome. */
-    private void onUnknownOutcome(String reason, Advice hint) {
-        if (request.isOnce()) {
+    /** Continues after an attempt that was neither refused for good nor redirected. */
+    private void proceed(Step step, String reason, Advice hint) {
+        if (step == Step.FAIL_UNKNOWN) {
             // Nodes give the hint for commands even to a change of members, so it is replaced here.
             result.completeExceptionally(
                     unknown(reason, UNKNOWN, request.target() == ClientRequest.Target.NODE ? MEMBERS_HINT : hint));
             return;
         }
-        if (request.isWrite() && unknownReason.isEmpty()) {
+        if (step == Step.RETRY_UNKNOWN && request.isWrite() && unknownReason.isEmpty()) {
             unknownReason = reason;
             unknownHint = hint;
         }
@@ -385,29 +386,21 @@ final class LeaderRequest implements Attempt.Reply {
                         : unknown(unknownReason + "; then " + error.getMessage(), error.code(), Advice.NONE));
     }
 
-    /** Returns the error if a retry cannot help. */
-    private static Optional<RaftClientException> permanentError(int status, NodeResponse.Problem problem) {
+    private RaftClientException finalError(URI node, NodeResponse.Problem problem) {
         String code = problem.code();
         String detail = problem.detail();
         return switch (code) {
-            case "not-found", "compare-failed", "not-a-number" -> Optional.of(new No(detail, code, problem.hint()));
-            case SEEN -> Optional.of(unknown("the cluster no longer keeps its result", code, problem.hint()));
-            case "restored" -> Optional.of(unknown(detail, code, problem.hint()));
+            case "not-found", "compare-failed", "not-a-number" -> new No(detail, code, problem.hint());
+            case NO_PATH -> notServed(node, problem);
+            case SEEN -> unknown("the cluster no longer keeps its result", code, problem.hint());
+            case "restored" -> unknown(detail, code, problem.hint());
             case KnownIncarnation.REPLACED ->
-                Optional.of(new Refused(
+                new Refused(
                         "another cluster has replaced the one that you have read; nothing was done",
                         code,
-                        "read again, and decide anew"));
-            // Nodes have no code for the quota of sessions, because generated clients would refuse a new one.
-            case "overloaded" ->
-                problem.retryable()
-                        ? Optional.empty()
-                        : Optional.of(new Refused(detail, "session-quota", problem.hint()));
-            case "invalid-command", "malformed" -> Optional.of(new InvalidCommand(detail, code, problem.hint()));
-            default ->
-                status < 500 && !problem.retryable()
-                        ? Optional.of(new Refused(detail, code, problem.hint()))
-                        : Optional.empty();
+                        "read again, and decide anew");
+            case "invalid-command", "malformed" -> new InvalidCommand(detail, code, problem.hint());
+            default -> new Refused(detail, problem.isSessionQuota() ? SESSION_QUOTA : code, problem.hint());
         };
     }
 
@@ -418,7 +411,7 @@ final class LeaderRequest implements Attempt.Reply {
             return;
         }
         tried++;
-        if (endpoints.leader().filter(leader -> !isBypassed(leader)).isPresent()
+        if (preferredNode().filter(leader -> !isBypassed(leader)).isPresent()
                 || tried >= endpoints.all().size()) {
             tried = 0;
             pause();
@@ -430,7 +423,7 @@ final class LeaderRequest implements Attempt.Reply {
     }
 
     private void pause() {
-        long millis = Math.min(LAST_PAUSE_MILLIS, (long) FIRST_PAUSE_MILLIS << Math.min(pauses, 10));
+        long millis = RetryPolicy.of(request).pause(pauses).toMillis();
         pauses++;
         if (isOver(millis) || isNoNodeTrusted()) {
             giveUp();

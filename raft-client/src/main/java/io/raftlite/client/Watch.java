@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It survives changes of leader and failures of nodes. If it was cut off for so long that the cluster no
  * longer knows every change since, it reads the keys again, and reports the differences: several changes of one key then
- * come as one. The same happens to a listener that is 10,000 changes behind. For that it remembers the keys, without their
+ * come as one. The same happens to a listener that is 10,000 changes or 16 MiB behind. For that it remembers the keys, without their
  * values, in half of the heap at most; with more keys it {@linkplain #failure fails} instead.
  *
  * <p>The listener runs on threads of the client, one call at a time. It may block; other watches continue. While the
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
 public final class Watch implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(Watch.class);
     private static final int MAX_PENDING = 10_000;
+    private static final long MERGE_BYTES = 16 << 20;
+
+    /** The memory of a pending change, without its key and value. */
+    private static final int CHANGE_BYTES = 150;
 
     /**
      * One event of a node's stream.
@@ -37,10 +42,28 @@ public final class Watch implements AutoCloseable {
      * @param changes all changes since the position before
      * @param position nothing else has changed up to here
      * @param confirmedNanos when a node last confirmed that it had sent all changes
+     * @param bytes about how much memory the changes need
      */
-    record Update(List<KeyChange> changes, WatchPosition position, long confirmedNanos) {}
+    record Update(List<KeyChange> changes, WatchPosition position, long confirmedNanos, long bytes) {
+        Update(List<KeyChange> changes, WatchPosition position, long confirmedNanos) {
+            this(
+                    changes,
+                    position,
+                    confirmedNanos,
+                    CHANGE_BYTES + changes.stream().mapToLong(Update::bytesOf).sum());
+        }
+
+        private static long bytesOf(KeyChange change) {
+            // A binary value is kept in base64.
+            long value = change.isBinary()
+                    ? change.bytes().map(all -> all.length * 4L / 3).orElse(0L)
+                    : change.value().orElse("").length();
+            return CHANGE_BYTES + change.key().length() + value;
+        }
+    }
 
     private final WatchStream feed;
+    private final long maxMergedBytes;
     private final Consumer<KeyChange> listener;
     private final CompletableFuture<Watch> begun = new CompletableFuture<>();
 
@@ -51,12 +74,22 @@ public final class Watch implements AutoCloseable {
     private final ArrayDeque<Update> pending = new ArrayDeque<>();
     private int pendingChanges;
     private int limit = MAX_PENDING;
+    private long pendingBytes;
+    private long limitBytes;
+    private boolean isOverfull;
     private boolean isDelivering;
     private boolean isClosed;
     private WatchPosition position = new WatchPosition(0, new KnownIncarnation());
     private long confirmedNanos = System.nanoTime();
 
     Watch(WatchStream feed, Consumer<KeyChange> listener) {
+        this(feed, listener, Runtime.getRuntime().maxMemory() / 4);
+    }
+
+    /** @param maxMergedBytes the watch fails if even the last pending changes of the keys need more */
+    Watch(WatchStream feed, Consumer<KeyChange> listener, long maxMergedBytes) {
+        this.maxMergedBytes = maxMergedBytes;
+        this.limitBytes = mergeBytes();
         this.feed = feed;
         this.listener = listener;
     }
@@ -77,7 +110,8 @@ public final class Watch implements AutoCloseable {
 
     /**
      * Completes with the reason if the watch ends without {@link #close}: its client was closed, or it has missed changes
-     * of more keys than it can remember. The latter has the code {@code history-gone}: begin a new watch with 0.
+     * of more keys than it can remember, or its listener is behind by a quarter of the heap.
+     * The last two have the code {@code history-gone}: begin a new watch with 0.
      */
     public CompletableFuture<RaftClientException> failure() {
         return failureCopies.copy();
@@ -145,7 +179,9 @@ public final class Watch implements AutoCloseable {
         }
         pending.add(update);
         pendingChanges += update.changes.size();
-        if (pendingChanges > limit) {
+        pendingBytes += update.bytes;
+        // One large update does not show that the listener is slow.
+        if (pendingChanges > limit || (pendingBytes > limitBytes && pending.size() > 1)) {
             merge();
         }
     }
@@ -159,15 +195,36 @@ public final class Watch implements AutoCloseable {
                 last.put(change.key(), change);
             }
         }
+        boolean isBehind = pending.size() > 1;
         Update newest = pending.getLast();
         pending.clear();
         pending.add(new Update(new ArrayList<>(last.values()), newest.position, newest.confirmedNanos));
         pendingChanges = last.size();
         limit = Math.max(MAX_PENDING, 2 * pendingChanges);
+        pendingBytes = pending.getLast().bytes;
+        limitBytes = pendingBytes + mergeBytes();
+        if (isBehind && pendingBytes > maxMergedBytes) {
+            isOverfull = true;
+            isClosed = true;
+            pending.clear();
+        }
+    }
+
+    private long mergeBytes() {
+        return Math.min(MERGE_BYTES, maxMergedBytes / 4);
     }
 
     /** Delivers all pending updates to the listener, unless another thread does. */
     void deliver() {
+        if (isOverfull()) {
+            logger.error("a watch ends: its listener is too far behind after={}", index());
+            feed.remove(this);
+            fail(new Refused(
+                    "the listener is so far behind that the changes do not fit into memory",
+                    "history-gone",
+                    "begin again with all keys, and with a faster listener, a longer prefix or a larger heap"));
+            return;
+        }
         synchronized (this) {
             if (isDelivering) {
                 return;
@@ -181,11 +238,15 @@ public final class Watch implements AutoCloseable {
         }
     }
 
+    private synchronized boolean isOverfull() {
+        return isOverfull;
+    }
+
     /** Records the position of a delivered update, and returns the next one. */
     private @Nullable Update next(@Nullable Update delivered) {
         Update next;
         synchronized (this) {
-            if (delivered != null) {
+            if (delivered != null && !isOverfull) {
                 position = delivered.position;
                 notifyAll();
                 confirmedNanos = delivered.confirmedNanos;
@@ -193,8 +254,10 @@ public final class Watch implements AutoCloseable {
             next = pending.poll();
             if (next == null) {
                 isDelivering = false;
+                limitBytes = mergeBytes();
             } else {
                 pendingChanges -= next.changes.size();
+                pendingBytes -= next.bytes;
             }
         }
         if (delivered != null) {
@@ -215,5 +278,7 @@ public final class Watch implements AutoCloseable {
         } catch (RuntimeException | Error failure) {
             logger.warn("the listener of a watch failed index={}", change.index(), failure);
         }
+        // A flag that the listener has left set would fail the next listener, and every read of the stream.
+        Thread.interrupted();
     }
 }

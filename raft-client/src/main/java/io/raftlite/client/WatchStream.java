@@ -4,14 +4,16 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.batch.CallbackDispatcher;
+import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RetryPolicy;
+import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.http.SseReader;
 import io.raftlite.client.http.SseReader.Event;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,8 +53,6 @@ final class WatchStream {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     static final long NOW = -1;
-    private static final long FIRST_PAUSE_MILLIS = 20;
-    private static final int MAX_DOUBLINGS = 7;
     private static final String HISTORY_GONE = "history-gone";
 
     /** The memory that {@link #known} needs for a key, without its characters. */
@@ -121,6 +120,9 @@ final class WatchStream {
     private long confirmedNanos = System.nanoTime();
 
     private int failures;
+
+    /** Whether a refusal was logged since the last event. */
+    private boolean hasWarned;
 
     /**
      * @param start the position after which the watches begin; index 0 to report all keys first, -1 for now
@@ -221,6 +223,8 @@ final class WatchStream {
 
     /** Opens a stream or takes an event. Returns whether this thread must do the next step. */
     private boolean step() {
+        // A listener may have passed this thread on to code that interrupts it later. Only closing ends a watch.
+        Thread.interrupted();
         try {
             SseReader open = stream;
             if (open != null) {
@@ -235,12 +239,37 @@ final class WatchStream {
                 end(ClientFutures.toClientException(failure));
             }
             cluster.endpoints().forget(node);
-            pause(String.valueOf(failure.getMessage()));
+            onFailure(failure);
         } catch (OutOfMemoryError full) {
             known = new HashMap<>();
             end(ClientFutures.toClientException(full));
         }
         return true;
+    }
+
+    private void onFailure(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof Refused ofRead && policy().afterRefusal(ofRead.code()) == Step.WARN_AND_RETRY) {
+            warn(ofRead.code(), message, new Advice(ofRead.hint(), ofRead.hintForShell()));
+        } else if (failure instanceof IOException cause
+                && policy().after(new HttpFailure(cause, false)) == Step.WARN_AND_RETRY) {
+            warn("unreachable", node + ": " + message, Advice.TRUST);
+        }
+        pause(message);
+    }
+
+    private RetryPolicy policy() {
+        return latest == null ? RetryPolicy.NEW_WATCH : RetryPolicy.RUNNING_WATCH;
+    }
+
+    private void warn(String code, String message, Advice hint) {
+        if (!hasWarned) {
+            logger.warn(
+                    "a watch gets no changes, and keeps trying after={} code={} reason={}", position, code, message);
+        }
+        hasWarned = true;
+        cluster.endpoints()
+                .onRefusal(new NodeResponse.Problem(code, message, hint, "not-applied", false, Optional.empty()));
     }
 
     private void closeStream() {
@@ -315,15 +344,16 @@ final class WatchStream {
             return;
         }
         String message = response.from() + ": " + response.reason();
-        boolean isFinal = response.status() < HttpURLConnection.HTTP_INTERNAL_ERROR && !response.isRetryable();
-        if (!hasBegun && isFinal && (code.equals(HISTORY_GONE) || hasAskedAll())) {
-            end(new Refused(
-                    message,
-                    code,
-                    response.problem().map(NodeResponse.Problem::hint).orElse(Advice.NONE)));
-        } else {
-            pause(message);
+        Advice hint = response.problem().map(NodeResponse.Problem::hint).orElse(Advice.NONE);
+        Step step = policy().after(response, cluster.endpoints().hasEncrypted(), true);
+        if (step == Step.FAIL || (step == Step.ASK_OTHERS && hasAskedAll())) {
+            end(new Refused(message, code, hint));
+            return;
         }
+        if (step == Step.WARN_AND_RETRY) {
+            warn(code, message, hint);
+        }
+        pause(message);
     }
 
     /** The leader is asked first, and once more in the rotation, unless it is the only node. */
@@ -338,9 +368,7 @@ final class WatchStream {
         }
         logger.debug("watch interrupted after={} reason={}", position, failure);
         reason = new Unavailable("no node could begin the watch in time: " + failure, "unreachable", Advice.SEE_STATUS);
-        long millis = FIRST_PAUSE_MILLIS << Math.min(failures, MAX_DOUBLINGS);
-        failures++;
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+        LockSupport.parkNanos(policy().pause(failures++).toNanos());
     }
 
     private boolean take(Event event) throws IOException {
@@ -360,6 +388,10 @@ final class WatchStream {
         }
         isRepeated = false;
         failures = 0;
+        if (hasWarned) {
+            logger.info("a watch gets changes again after={}", position);
+            hasWarned = false;
+        }
         // A client that only watches has no other way to learn of new members.
         cluster.leader().onResponseFrom(node);
         position = event.id();

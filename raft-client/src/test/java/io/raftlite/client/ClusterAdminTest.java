@@ -306,9 +306,14 @@ class ClusterAdminTest {
                         "{\"code\":\"disk-full\",\"detail\":\"the disk of this node is full\",\"retryable\":true,"
                                 + "\"outcome\":\"not-applied\",\"hint\":\"free space on the node's disk\"}"));
 
-        assertThatThrownBy(() -> admin.restore(file))
-                .hasMessageContaining("the disk of this node is full")
-                .extracting(failure -> ((RaftClientException) failure).hint())
-                .isEqualTo("free space on the node's disk");
+        try (RaftClient hasty = RaftClient.builder()
+                .endpoints(List.of(node.url()))
+                .timeout(Duration.ofMillis(500))
+                .build()) {
+            assertThatThrownBy(() -> hasty.admin().restore(file))
+                    .hasMessageContaining("the disk of this node is full")
+                    .extracting(failure -> ((RaftClientException) failure).hint())
+                    .isEqualTo("free space on the node's disk");
+        }
     }
 }

@@ -97,8 +97,10 @@ class StreamingCallTest {
     @Test
     void a_backup_that_times_out_gives_no_advice_about_writes() throws IOException {
         try (FakeNode behind = new FakeNode();
-                RaftClient other =
-                        RaftClient.builder().endpoints(List.of(behind.url())).build()) {
+                RaftClient other = RaftClient.builder()
+                        .endpoints(List.of(behind.url()))
+                        .timeout(Duration.ofMillis(300))
+                        .build()) {
             behind.on("/api/v1/backup", new FakeNode.Response(504, """
                     {"code":"outcome-unknown","detail":"no result","outcome":"unknown","hint":"read the value"}"""));
 

@@ -323,6 +323,64 @@ class WatchTest {
         assertThat(watch.index()).isEqualTo(last);
     }
 
+    @Test
+    void a_listener_that_is_behind_by_a_few_large_values_is_reported_the_last_ones() {
+        Watch watch = new Watch(null, notified::add);
+        String large = "x".repeat(1 << 20);
+        for (long index = 1; index <= 100; index++) {
+            watch.take(update(change("a", large, index)));
+        }
+
+        watch.deliver();
+
+        assertThat(notified).extracting(KeyChange::index).hasSizeLessThan(20).endsWith(100L);
+    }
+
+    @Test
+    void a_watch_fails_if_the_last_changes_of_its_keys_do_not_fit() {
+        node.on(KEYS, keys()).on(WATCH, stream("id: 5\n\n"), NO_RESPONSE);
+        Watch watch = new Watch(client.watchPrefix("", change -> {}).feed(), notified::add, 10_000);
+        for (long index = 1; index <= 100; index++) {
+            watch.take(update(gone("key" + index, index)));
+        }
+
+        watch.deliver();
+
+        assertThat(watch.failure())
+                .isCompletedWithValueMatching(reason -> reason.code().equals("history-gone"));
+        assertThat(watch.index()).isZero();
+    }
+
+    private static Watch.Update update(KeyChange change) {
+        return new Watch.Update(List.of(change), new WatchPosition(change.index(), new KnownIncarnation()), 0);
+    }
+
+    @Test
+    void an_interrupt_flag_that_a_listener_leaves_set_is_cleared() {
+        Watch watch = new Watch(null, change -> Thread.currentThread().interrupt());
+
+        watch.deliver(gone("a", 1));
+
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void a_watch_whose_token_is_refused_reports_that_and_resumes() throws Exception {
+        node.on(KEYS, keys())
+                .on(
+                        WATCH,
+                        stream("id: 5\n\n"),
+                        problem(401, "unauthorized", "not-applied", false),
+                        stream(event(7, set("a", "x"))),
+                        NO_RESPONSE);
+
+        client.watch("a", notified::add);
+
+        assertThat(next(1)).containsExactly(change("a", "x", 7));
+        assertThat(client.cluster.endpoints().lastRefusal(Duration.ofHours(1)))
+                .hasValueSatisfying(problem -> assertThat(problem.code()).isEqualTo("unauthorized"));
+    }
+
     private static Response more(Response page, String last) {
         return new Response(200, page.body().replace("null", "\"" + last + "\""));
     }

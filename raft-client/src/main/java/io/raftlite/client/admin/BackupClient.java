@@ -1,14 +1,12 @@
 package io.raftlite.client.admin;
 
 import com.google.gson.JsonObject;
-import io.raftlite.client.RaftClientException.OutcomeUnknown;
-import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.ProgressListener;
+import io.raftlite.client.http.RetryPolicy;
 import io.raftlite.client.http.StreamingCall;
-import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
 import io.raftlite.protocol.ExportWriter;
@@ -24,11 +22,6 @@ import java.nio.file.CopyOption;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import okio.Buffer;
@@ -38,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Transfers one backup from or to a cluster, or one export from it, without holding it in memory. */
 public final class BackupClient {
-    private static final int MAX_HOPS = 5;
-    private static final Duration LOOKUP_PAUSE = Duration.ofMillis(100);
-    private static final int MAX_NODES = 256;
     private static final int PART_BYTES = 1 << 16;
 
     /** A backup that is complete. */
@@ -51,9 +41,6 @@ public final class BackupClient {
 
     private final AdminRequests cluster;
     private final ProgressListener progress;
-    private final List<URI> nodes;
-    private final List<String> reasons = new ArrayList<>();
-    private Advice hint = Advice.SEE_STATUS;
     private long bytes;
     private String sha256 = "";
 
@@ -67,7 +54,6 @@ public final class BackupClient {
         this.cluster = cluster;
         this.progress = progress;
         cluster.findGroup();
-        this.nodes = new ArrayList<>(cluster.endpoints().all());
     }
 
     /** Writes to a file, which appears only when the backup is complete. */
@@ -126,60 +112,26 @@ public final class BackupClient {
         }
     }
 
-    /**
-     * Tries one node after the other, until one has sent the whole backup. During an election or a slow lookup, it begins again until the timeout;
-     * each node waits a while before it refuses.
-     */
+    /** Tries one node after the other, until one has sent the whole backup. */
     private void download(StreamingCall.Sink sink) throws IOException {
-        long deadlineNanos = System.nanoTime() + cluster.timeout().toNanos();
         String path = exportPath == null ? "/api/v1/backup" : exportPath;
-        boolean mayRecover;
-        do {
-            reasons.clear();
-            mayRecover = false;
-            for (int i = 0; i < nodes.size(); i++) {
-                URI node = nodes.get(i);
-                try {
-                    Optional<NodeResponse> refusal = cluster.download(node, path, sink, progress);
-                    if (refusal.isEmpty()) {
-                        return;
-                    }
-                    reasons.add(
-                            node + ": " + (exportPath == null ? refusal.get().reason() : exportRefusal(refusal.get())));
-                    noteHint(refusal.get().problem());
-                    addNodes(refusal.get());
-                    mayRecover |= refusal.get().code().equals("no-leader");
-                } catch (HttpFailure failure) {
-                    reasons.add(node + ": " + failure.getMessage());
-                    if (failure.awaitsLookup()) {
-                        mayRecover = true;
-                        cluster.pause(LOOKUP_PAUSE);
-                    }
-                } catch (UncheckedIOException unwritten) {
-                    // Another node would not help.
-                    throw unwritten.getCause();
+        var attempts = new TransferAttempts(
+                cluster, RetryPolicy.DOWNLOAD, path, "no node could send the " + noun() + "; nothing was saved");
+        while (true) {
+            URI node = attempts.next();
+            try {
+                Optional<NodeResponse> refusal = cluster.download(node, path, sink, progress);
+                if (refusal.isEmpty()) {
+                    return;
                 }
+                attempts.onRefusal(refusal.get());
+            } catch (HttpFailure failure) {
+                attempts.onFailure(node, failure);
+            } catch (UncheckedIOException unwritten) {
+                // Another node would not help.
+                throw unwritten.getCause();
             }
-        } while (mayRecover && System.nanoTime() - deadlineNanos < 0);
-        throw new Unavailable(
-                "no node could send the " + noun() + "; nothing was saved: " + String.join("; ", reasons),
-                "unreachable",
-                hint);
-    }
-
-    /** Returns why one node sends no export, or throws if the others would refuse the token too. */
-    private static String exportRefusal(NodeResponse refusal) {
-        if (refusal.code().equals("forbidden") || refusal.code().equals("unauthorized")) {
-            throw new Refused(
-                    refusal.reason(),
-                    refusal.code(),
-                    new Advice(
-                            "give a token that may read the whole prefix: RaftClient.Builder.token()",
-                            "give a token that may read the whole prefix: --token-file FILE"));
         }
-        return refusal.code().equals("no-such-path")
-                ? "it runs a release before 1.6, or has no store; a backup of a store can be exported instead"
-                : refusal.reason();
     }
 
     private void copy(BufferedSource source, long totalBytes, OutputStream target) throws IOException {
@@ -218,46 +170,20 @@ public final class BackupClient {
     JsonObject upload(Path file, String path) throws IOException {
         requireReadable(file);
         long sizeBytes = Files.size(file);
-        Deque<URI> open = new ArrayDeque<>(nodes);
-        for (int hops = 0; !open.isEmpty() && hops < MAX_HOPS + nodes.size(); hops++) {
-            URI node = open.removeFirst();
+        var attempts = new TransferAttempts(
+                cluster, RetryPolicy.UPLOAD, path, "no leader accepted the backup; nothing was done");
+        while (true) {
+            URI node = attempts.next();
             try {
                 NodeResponse response = cluster.upload(node, path, file, sizeBytes, progress);
                 if (response.isFromNode()) {
                     return response.json();
                 }
-                reasons.add(node + ": " + response.reason());
-                if (response.status() == 307) {
-                    response.redirect(path)
-                            .or(() -> response.problem().flatMap(NodeResponse.Problem::leader))
-                            .ifPresent(leader -> {
-                                open.remove(leader);
-                                open.addFirst(leader);
-                            });
-                } else {
-                    giveUpUnlessRetryable(response);
-                    noteHint(response.problem());
-                    open.addAll(addNodes(response));
-                }
+                attempts.onRefusal(response);
             } catch (HttpFailure failure) {
-                reasons.add(node + ": " + failure.getMessage());
-                if (failure.sent()) {
-                    throw unknown();
-                }
+                attempts.onFailure(node, failure);
             }
         }
-        throw new Unavailable(
-                "no leader accepted the backup; nothing was done: " + String.join("; ", reasons), "unreachable", hint);
-    }
-
-    /** Adds the nodes that one without the group names, and returns the new ones. A load balancer may lead to such a node at any time. */
-    private List<URI> addNodes(NodeResponse refusal) {
-        List<URI> added = refusal.otherNodes().stream()
-                .filter(node -> !nodes.contains(node))
-                .limit(Math.max(0, MAX_NODES - nodes.size()))
-                .toList();
-        nodes.addAll(added);
-        return added;
     }
 
     /** Checks the file before a request is sent, because a read error would look like a broken connection. */
@@ -266,34 +192,5 @@ public final class BackupClient {
             throw new FileSystemException(file.toString(), null, "is not a regular file");
         }
         Files.newInputStream(file).close();
-    }
-
-    private void giveUpUnlessRetryable(NodeResponse response) {
-        Optional<NodeResponse.Problem> problem = response.problem();
-        if (problem.map(one -> one.outcome().equals("unknown")).orElse(!response.isRefusal())) {
-            throw unknown();
-        }
-        if (!response.isRetryable()) {
-            throw new Refused(
-                    response.reason(),
-                    response.code(),
-                    problem.map(NodeResponse.Problem::hint).orElse(Advice.GIVE_ENDPOINTS));
-        }
-    }
-
-    /** Keeps the hint of a node that refused, because it is more specific than this client's. */
-    private void noteHint(Optional<NodeResponse.Problem> problem) {
-        // The hint for an unknown outcome is about writes, and would replace a useful one of another node.
-        problem.filter(one -> !one.outcome().equals("unknown"))
-                .map(NodeResponse.Problem::hint)
-                .filter(text -> !text.isEmpty())
-                .ifPresent(text -> hint = text);
-    }
-
-    private OutcomeUnknown unknown() {
-        return new OutcomeUnknown(
-                "it is not known whether the backup was restored: " + String.join("; ", reasons),
-                "outcome-unknown",
-                new Advice("check the keys: RaftClient.scan()", "check the keys: raft-client scan"));
     }
 }

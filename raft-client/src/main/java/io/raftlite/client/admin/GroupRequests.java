@@ -9,6 +9,8 @@ import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RetryPolicy;
+import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.placement.Overview;
@@ -120,26 +122,50 @@ public record GroupRequests(AdminRequests cluster) {
         return lists;
     }
 
+    /** Asks each endpoint once; false if none responds. */
     public boolean hasGroups() {
+        return askForGroups().orElse(false);
+    }
+
+    /** Like {@link #hasGroups}, but retries until a node responds, or throws why none does. */
+    public boolean awaitHasGroups() {
+        return askForGroups().orElseGet(() -> {
+            try {
+                return cluster.call(ClientRequest.get(GroupsResponse.PATH)).has("groups");
+            } catch (Refused refusal) {
+                return askForGroups().orElseThrow(() -> refusal);
+            }
+        });
+    }
+
+    /** Returns what the first endpoint says that knows it. */
+    private Optional<Boolean> askForGroups() {
         cluster.requireOpen();
-        CompletableFuture<Boolean> first = new CompletableFuture<>();
+        CompletableFuture<Optional<Boolean>> first = new CompletableFuture<>();
         CompletableFuture<?>[] all = cluster.endpoints().all().stream()
                 .filter(node -> Endpoint.groupPath(node).isEmpty())
-                .map(node -> hasGroups(node).thenApply(first::complete))
+                .map(node -> askForGroups(node).thenApply(known -> known.isPresent() && first.complete(known)))
                 .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(all).whenComplete((done, failure) -> first.complete(false));
-        return first.join();
+        var unused = CompletableFuture.allOf(all).whenComplete((done, failure) -> first.complete(Optional.empty()));
+        return all.length == 0 ? Optional.of(false) : first.join();
     }
 
     /** A token for some groups may not list them, but the node asks it to name one. */
-    private CompletableFuture<Boolean> hasGroups(URI node) {
+    private CompletableFuture<Optional<Boolean>> askForGroups(URI node) {
         Duration timeout = cluster.surveyTimeout(USUAL_TIMEOUT);
         return cluster.get(node, GroupsResponse.PATH, timeout)
                 .thenCompose(list -> list.code().equals("forbidden")
                         ? cluster.get(node, StatusResponse.PATH, timeout)
-                                .thenApply(status -> status.code().equals("group-required"))
-                        : CompletableFuture.completedFuture(
-                                list.isFromNode() && list.json().has("groups")));
+                                .thenApply(status -> Optional.of(status.code().equals("group-required")))
+                        : CompletableFuture.completedFuture(showsGroups(list)));
+    }
+
+    private Optional<Boolean> showsGroups(NodeResponse list) {
+        if (list.isFromNode()) {
+            return Optional.of(list.json().has("groups"));
+        }
+        Step step = RetryPolicy.READ.after(list, cluster.endpoints().hasEncrypted(), false);
+        return step == Step.FAIL ? Optional.of(false) : Optional.empty();
     }
 
     private Map<URI, GroupsResponse> listAtEach(List<URI> nodes, String path, Duration timeout) {

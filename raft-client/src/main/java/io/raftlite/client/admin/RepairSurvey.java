@@ -67,6 +67,9 @@ final class RepairSurvey {
     /** Returns the state in every group of the member; throws if it has none. */
     SortedMap<String, RepairState> all() {
         Survey whole = AdminRequests.await(new StatusCollector(cluster).surveyOnce());
+        if (StatusCollector.awaitNode(cluster, whole.status())) {
+            whole = AdminRequests.await(new StatusCollector(cluster).surveyOnce());
+        }
         SortedMap<String, RepairState> states = new TreeMap<>();
         if (whole.status().needsGroup()) {
             findGroups();

@@ -8,12 +8,14 @@ import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.doctor.GroupsExamination;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.doctor.SecurityFindings;
 import io.raftlite.client.doctor.StatusAggregator;
 import io.raftlite.client.doctor.StatusReport;
 import io.raftlite.client.doctor.Survey;
+import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.protocol.OverviewResponse;
@@ -56,6 +58,27 @@ public final class StatusCollector {
     /** Asks all nodes, and waits for their status. */
     public static ClusterStatus status(AdminRequests cluster) {
         return AdminRequests.await(new StatusCollector(cluster).fetch());
+    }
+
+    /** Like {@link #status}, for an operation: retries until a node responds, or throws why none does. */
+    public static ClusterStatus awaitStatus(AdminRequests cluster) {
+        ClusterStatus status = status(cluster);
+        return awaitNode(cluster, status) ? status(cluster) : status;
+    }
+
+    /** Waits for a node if none has responded to a survey, and returns whether to repeat the survey. */
+    static boolean awaitNode(AdminRequests cluster, ClusterStatus status) {
+        if (status.needsGroup() || status.nodes().stream().anyMatch(NodeStatus::reachable)) {
+            return false;
+        }
+        try {
+            var unused = cluster.call(ClientRequest.get(StatusResponse.PATH));
+        } catch (Refused refusal) {
+            if (!refusal.code().equals("group-required")) {
+                throw refusal;
+            }
+        }
+        return true;
     }
 
     /** Asks the endpoints, then the members that they name and that have not responded. Learns members and leader from that. */

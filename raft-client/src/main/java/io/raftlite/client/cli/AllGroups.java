@@ -5,6 +5,7 @@ import com.google.gson.JsonParser;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.admin.GroupRequests;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
@@ -38,6 +39,11 @@ final class AllGroups {
 
     private AllGroups() {}
 
+    /** Returns whether the nodes have groups and none is chosen. It waits for a node, and fails if none responds. */
+    static boolean exist(CommandContext context) {
+        return new GroupRequests(context.admin().requests()).awaitHasGroups();
+    }
+
     /** Returns the groups, and warns if the list may lack some. */
     static Groups list(CommandContext context) {
         Groups groups = context.admin().listGroups();
@@ -51,7 +57,7 @@ final class AllGroups {
     /** Runs an action for each matching group. Without groups, or with a chosen one, runs it once with an empty name. */
     static int run(CommandContext context, Predicate<Groups.Group> filter, int concurrency, GroupAction action)
             throws IOException, InterruptedException {
-        return context.admin().hasGroups()
+        return exist(context)
                 ? run(
                         context,
                         list(context).all().stream()

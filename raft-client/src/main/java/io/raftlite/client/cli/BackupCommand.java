@@ -84,7 +84,7 @@ final class BackupCommand extends Subcommand {
                     ? check(BackupSet.read(paths))
                     : check(file, root().terminal().out());
         }
-        if (!STANDARD_OUTPUTS.contains(file.toString()) && context().admin().hasGroups()) {
+        if (!STANDARD_OUTPUTS.contains(file.toString()) && AllGroups.exist(context())) {
             return saveGroups();
         }
         if (STANDARD_OUTPUTS.contains(file.toString())) {

@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.recipes.LeaderElection;
 import java.net.InetAddress;
@@ -58,10 +59,10 @@ final class ElectCommand extends Subcommand {
         }
     }
 
-    /** Warns if the cluster is unreachable. An election retries forever, so a wrong address would go unnoticed. */
+    /** Warns if the cluster is unreachable or refuses. An election retries forever, so a wrong address or token would go unnoticed. */
     private void warnIfUnavailable(CommandContext context, CompletableFuture<Integer> end) {
         var unused = context.client().scan(name + "/", "", 1).whenComplete((page, failure) -> {
-            if (failure instanceof Unavailable && !end.isDone()) {
+            if ((failure instanceof Unavailable || failure instanceof Refused) && !end.isDone()) {
                 context.note("note: waits for the cluster: " + failure.getMessage());
             }
         });

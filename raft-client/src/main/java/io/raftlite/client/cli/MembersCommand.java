@@ -280,7 +280,7 @@ final class MembersCommand extends Subcommand {
             return " " + preposition + " the group " + root().group();
         }
         boolean asks = !root().skipsConfirmation() && root().terminal().interactive();
-        return asks && context().admin().hasGroups() ? " " + preposition + " all its groups" : "";
+        return asks && AllGroups.exist(context()) ? " " + preposition + " all its groups" : "";
     }
 
     private static URI address(String text) {

@@ -87,9 +87,9 @@ final class RestoreCommand extends Subcommand {
         if (!root().group().isEmpty()) {
             return restoreOne(set, root().group());
         }
-        // This fails if no node responds, and the next call would not.
+        // This fails if the token is refused, and the next call would not.
         var unused = context.admin().listGroups();
-        if (!context.admin().hasGroups()) {
+        if (!AllGroups.exist(context)) {
             if (set.hasGroups() && set.only(BackupSet.NO_GROUP).items().isEmpty()) {
                 throw new UsageException(
                         "these are backups of groups, but these nodes have one cluster", "give the file of one group");

@@ -23,7 +23,7 @@ final class SnapshotCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CommandContext context = context();
-        if (id == null || !context.admin().hasGroups()) {
+        if (id == null || !AllGroups.exist(context)) {
             return AllGroups.run(context, group -> true, AllGroups.CONCURRENCY, (group, one) -> take(one, id));
         }
         Map<String, String> members = new LinkedHashMap<>();

@@ -5,8 +5,11 @@ import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Watch;
+import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.http.NodeResponse.Problem;
 import io.raftlite.protocol.Content;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class WatchPrinter {
     /** Linux limits an environment variable to 128 KiB, including its name. */
     private static final int MAX_VALUE_BYTES = (128 << 10) - 16;
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    /** Refusals that follow each other within this time get one note. */
+    private static final Duration REFUSAL_GAP = Duration.ofSeconds(30);
 
     private final CommandContext context;
     private final KeyLines lines;
@@ -64,10 +72,24 @@ final class WatchPrinter {
         var unused = CompletableFuture.supplyAsync(() -> begin.apply(this::changed))
                 .thenCompose(open -> {
                     watch = open;
+                    noteRefusal(false);
                     return open.failure();
                 })
                 .whenComplete((reason, notBegun) -> end.completeExceptionally(reason != null ? reason : notBegun));
         return CommandContext.await(end);
+    }
+
+    /** Says once why the watch is refused, and checks again later. The client's warning goes to a log, which this program lacks. */
+    private void noteRefusal(boolean wasNoted) {
+        if (end.isDone()) {
+            return;
+        }
+        AdminRequests cluster = context.admin().requests();
+        Optional<Problem> last = cluster.endpoints().lastRefusal(REFUSAL_GAP);
+        Optional<Problem> news = last.filter(problem -> !wasNoted && !problem.retryable() && problem.isNotApplied());
+        news.ifPresent(problem -> context.note("note: the watch was refused, and keeps trying: " + problem.detail()
+                + (problem.hint().isEmpty() ? "" : "; " + problem.hint().forShell())));
+        cluster.after(CHECK_INTERVAL).execute(() -> noteRefusal(wasNoted ? last.isPresent() : news.isPresent()));
     }
 
     private void changed(KeyChange change) {

@@ -28,6 +28,8 @@ public final class Endpoints {
     private final boolean hasEncrypted;
     private List<URI> all;
     private @Nullable URI leader;
+    private @Nullable URI staleReader;
+    private long staleReaderNanos;
     private volatile boolean hasFailed = true;
     private volatile long learnedNanos = System.nanoTime();
     private volatile @Nullable Refusal lastRefusal;
@@ -143,6 +145,26 @@ public final class Endpoints {
         }
     }
 
+    /** Returns the node that serves stale reads. A learned one does so only for a while, because a given one may be back. */
+    public synchronized Optional<URI> staleReader() {
+        if (staleReader != null
+                && !given.contains(staleReader)
+                && System.nanoTime() - staleReaderNanos >= FRESH_NANOS) {
+            // Only one read tries the given node, which may hang.
+            staleReaderNanos = System.nanoTime();
+            return Optional.of(given.get(0));
+        }
+        return Optional.ofNullable(staleReader);
+    }
+
+    /** Records that a node has served a stale read. A learned node does not replace one that works. */
+    public synchronized void setStaleReader(URI node) {
+        if (staleReader == null || given.contains(node)) {
+            staleReader = node;
+            staleReaderNanos = System.nanoTime();
+        }
+    }
+
     /** Records a problem after which a request is tried again, so that a caller who stops waiting can report it. */
     public void onRefusal(NodeResponse.Problem problem) {
         lastRefusal = new Refusal(problem, System.nanoTime());
@@ -159,6 +181,9 @@ public final class Endpoints {
     /** Records that a node has failed or does not lead, and forgets the leader if that is the same. */
     public synchronized void forget(URI node) {
         hasFailed = true;
+        if (node.equals(staleReader)) {
+            staleReader = null;
+        }
         if (node.equals(leader)) {
             leader = null;
         }

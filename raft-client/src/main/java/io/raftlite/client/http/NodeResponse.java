@@ -75,6 +75,11 @@ public record NodeResponse(
             return outcome.equals("not-applied");
         }
 
+        /** The quota of sessions has no code of its own, because generated clients would refuse a new one. */
+        public boolean isSessionQuota() {
+            return code.equals("overloaded") && !retryable;
+        }
+
         /** Returns whether a code means that the leader is overloaded or full, but still leads. */
         public static boolean isBusy(String code) {
             return code.equals("overloaded") || code.equals("disk-full") || code.equals("memory-full");

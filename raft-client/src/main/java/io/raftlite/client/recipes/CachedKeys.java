@@ -108,6 +108,8 @@ public final class CachedKeys implements AutoCloseable {
         } catch (RuntimeException | Error failure) {
             logger.warn("the listener of cached keys failed index={}", change.index(), failure);
         }
+        // A flag that the listener has left set would fail its next call.
+        Thread.interrupted();
     }
 
     /**

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.admin.BackupFileTest;
+import io.raftlite.protocol.GroupsResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -119,9 +121,34 @@ class BackupTest {
     void node_that_cannot_give_a_backup_leaves_standard_output_empty() {
         node.on("/api/v1/backup", problem(503, "overloaded", "not-applied", true));
 
-        assertThat(cli.run("backup", "-")).isEqualTo(3);
+        assertThat(cli.run("backup", "-", "--timeout", "200ms")).isEqualTo(3);
 
         assertThat(cli.bytes()).isEmpty();
+    }
+
+    @Test
+    void a_restore_with_an_unknown_outcome_is_never_repeated() throws IOException {
+        List<FakeNode.Response> unknown = List.of(
+                FakeNode.broken(),
+                problem(504, "outcome-unknown", "unknown", true),
+                problem(307, "not-leader", "unknown", true),
+                new FakeNode.Response(502, "<html>"));
+        for (FakeNode.Response response : unknown) {
+            node.on("/api/v1/restore", problem(503, "no-leader", "not-applied", true), response);
+
+            assertThat(cli.run("restore", backup("id", "abc"))).isEqualTo(4);
+        }
+
+        assertThat(node.received("/api/v1/restore")).hasSize(2 * unknown.size());
+    }
+
+    @Test
+    void a_node_that_is_silent_at_first_does_not_count_as_one_without_groups() {
+        node.on(GroupsResponse.PATH, FakeNode.broken(), new FakeNode.Response(200, "{\"groups\":[]}"));
+
+        assertThat(cli.run("backup", directory.resolve("all").toString())).isZero();
+
+        assertThat(directory.resolve("all")).isDirectory();
     }
 
     private String backup(String origin, String content) throws IOException {
