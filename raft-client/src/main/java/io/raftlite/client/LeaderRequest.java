@@ -271,6 +271,14 @@ final class LeaderRequest implements Attempt.Reply {
             onNotLeader(response, problem);
             return;
         }
+        if (!unknownReason.isEmpty() && request.isStoreFrame() && problem.code().equals("malformed")) {
+            // An older node cannot say what became of the frame, but a newer one can forward it there.
+            note(node, "runs a release before 1.7");
+            endpoints.forget(node);
+            forwarding = true;
+            tryNext();
+            return;
+        }
         if (step == Step.FAIL) {
             if (problem.code().equals(KnownIncarnation.REPLACED)) {
                 request.incarnation().ifPresent(KnownIncarnation::markReplaced);

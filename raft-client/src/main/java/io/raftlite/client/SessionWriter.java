@@ -151,7 +151,7 @@ final class SessionWriter extends BoundedSendQueue {
         RaftClientException reason = id > 0 ? null : notOpened(failure);
         synchronized (this) {
             isOpening = false;
-            notOpened = reason;
+            notOpened = reason != null && isTransient(reason) ? reason : null;
             if (reason == null) {
                 session = new OpenSession(id, incarnation);
             } else if (!isTransient(reason)) {
@@ -159,7 +159,10 @@ final class SessionWriter extends BoundedSendQueue {
             }
         }
         if (reason != null) {
-            refused.forEach(write -> write.response().completeExceptionally(reason));
+            RaftClientException shown = reason.code().equals(LeaderRequest.SESSION_QUOTA)
+                    ? new Refused(String.valueOf(reason.getMessage()), "overloaded", reason.hint())
+                    : reason;
+            refused.forEach(write -> write.response().completeExceptionally(shown));
         }
         advance();
     }

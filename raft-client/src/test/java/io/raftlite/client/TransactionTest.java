@@ -132,6 +132,7 @@ class TransactionTest {
 
         assertThatThrownBy(client.transaction().set("a", "1").submit()::join)
                 .hasCauseInstanceOf(RaftClientException.OutcomeUnknown.class);
+        assertThat(node.received(BATCH)).hasSize(3);
         assertThat(node.received(PATH)).isEmpty();
     }
 

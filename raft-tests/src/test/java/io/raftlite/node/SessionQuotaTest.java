@@ -56,7 +56,7 @@ class SessionQuotaTest {
             assertThatThrownBy(() -> client.set("key", "value").join())
                     .cause()
                     .isInstanceOfSatisfying(RaftClientException.Refused.class, refused -> {
-                        assertThat(refused.code()).isEqualTo("session-quota");
+                        assertThat(refused.code()).isEqualTo("overloaded");
                         assertThat(refused)
                                 .hasMessageStartingWith("the token 'shop' has used up its quota of 5000 sessions");
                         assertThat(refused.hint()).contains("share one client");

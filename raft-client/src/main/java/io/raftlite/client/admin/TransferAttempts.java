@@ -105,7 +105,8 @@ final class TransferAttempts {
         }
         // A node's hint is more specific than this client's, but the hint for an unknown outcome is about writes.
         response.problem()
-                .filter(problem -> step != Step.RETRY_UNKNOWN && !problem.hint().isEmpty())
+                .filter(problem ->
+                        !problem.outcome().equals("unknown") && !problem.hint().isEmpty())
                 .ifPresent(problem -> hint = problem.hint());
         // A load balancer may lead to a node without the group at any time.
         for (URI other : response.otherNodes()) {

@@ -384,9 +384,8 @@ public final class HttpCaller implements AutoCloseable {
     private void enqueue(URI node, ClientRequest clientRequest, Call call, CompletableFuture<NodeResponse> result) {
         // OkHttp measures a timeout from the end of its queue; a deadline includes the time in the queue.
         call.timeout().deadline(call.timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
-        // A request counts against the limit until its callback returns, and the program's callbacks may block. So
-        // another
-        // thread completes the future.
+        // A request counts against the limit until its callback returns, and the program's callbacks may block.
+        // So another thread completes the future.
         call.enqueue(new Callback() {
             @Override
             public void onFailure(Call failed, IOException cause) {

@@ -95,8 +95,10 @@ public enum RetryPolicy {
         boolean isElsewhere = code.equals("not-encrypted") && hasEncrypted;
         // Commands in the same batch were refused, because their session is of another cluster.
         boolean isOfOthers = code.equals(KnownIncarnation.REPLACED) && !namesIncarnation;
-        // An upload is too large to repeat unless the node invites that.
-        boolean isFinal = FINAL.contains(code) || problem.isSessionQuota() || (!problem.retryable() && (response.status() < 500 || this == UPLOAD));
+        // A transfer costs much: an upload is repeated only if the node invites that,
+        // and a download not after a failed copy.
+        boolean mayBeFinal = response.status() < 500 || this == UPLOAD || (this == DOWNLOAD && response.status() < 502);
+        boolean isFinal = FINAL.contains(code) || problem.isSessionQuota() || (mayBeFinal && !problem.retryable());
         if (isFinal && !isElsewhere && !isOfOthers) {
             return afterRefusal(code);
         }

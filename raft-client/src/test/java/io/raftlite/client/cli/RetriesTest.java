@@ -164,7 +164,7 @@ class RetriesTest {
                     });
         }
         CliRunner cli = new CliRunner(node);
-        int expected = row.charAt(2 * situation.ordinal()) - '0';
+        int expected = row.charAt(2 * List.of(Situation.values()).indexOf(situation)) - '0';
         return new Run(command, expected, node, cli, threads.submit(() -> cli.run(words.toArray(String[]::new))));
     }
 
