@@ -8,7 +8,6 @@ import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import io.raftlite.version.ValueFormatter;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -37,6 +36,7 @@ public final class KeyValueMachine implements StateMachine {
     static final int MAX_LISTING_BYTES = 1 << 20;
 
     private static final int MAX_MATCHING_WAITERS = 100;
+    private static final int MAX_DESCRIPTION_CHARS = 200;
 
     /** Leases that expire within one step share an entry of the log. */
     private static final long EXPIRY_STEP_MILLIS = 25;
@@ -77,7 +77,7 @@ public final class KeyValueMachine implements StateMachine {
     /** Describes a binary command, such as a transaction. A text command is logged as it is. */
     @Override
     public Optional<String> describeForLog(ByteBuffer command) {
-        return CommandFormatter.format(command, ValueFormatter.MAX_LOGGED_CHARS);
+        return CommandFormatter.format(command, MAX_DESCRIPTION_CHARS);
     }
 
     /** Applies a command without a log time, so that no lease expires. */
