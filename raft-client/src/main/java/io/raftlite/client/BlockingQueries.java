@@ -1,5 +1,7 @@
 package io.raftlite.client;
 
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.ConditionWait;

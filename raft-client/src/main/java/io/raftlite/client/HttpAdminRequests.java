@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.Endpoints;

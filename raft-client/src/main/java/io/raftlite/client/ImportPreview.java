@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.admin.ImportEntry;
+import io.raftlite.client.calls.ClientFutures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -8,6 +8,8 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.admin.BadPathException;
 import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.admin.ImportReader;
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.text.Advice;
 import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;

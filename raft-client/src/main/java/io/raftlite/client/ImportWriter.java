@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.admin.ImportEntry;
+import io.raftlite.client.calls.ClientFutures;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

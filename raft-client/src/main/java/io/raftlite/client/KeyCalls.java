@@ -1,6 +1,8 @@
 package io.raftlite.client;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.OlderNodes;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;

@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.calls.ClientFutures;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

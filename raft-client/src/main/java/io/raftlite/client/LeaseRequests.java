@@ -2,6 +2,8 @@ package io.raftlite.client;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;

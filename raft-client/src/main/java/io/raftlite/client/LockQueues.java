@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.Durations;

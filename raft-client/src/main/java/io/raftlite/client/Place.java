@@ -3,6 +3,8 @@ package io.raftlite.client;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;

@@ -3,6 +3,7 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.No;
+import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;

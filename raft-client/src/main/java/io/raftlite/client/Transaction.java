@@ -2,6 +2,9 @@ package io.raftlite.client;
 
 import static io.raftlite.client.StoreRequests.requireKey;
 
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.client.calls.OlderNodes;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;

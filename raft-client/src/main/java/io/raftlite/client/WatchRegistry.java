@@ -2,6 +2,8 @@ package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.batch.CallbackDispatcher;
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.common.Timer;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.batch.CallbackDispatcher;
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;

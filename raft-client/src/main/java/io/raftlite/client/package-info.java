@@ -7,20 +7,15 @@
  *   {@link Watch}              follows keys
  *   {@link Lease}              a TTL that the client renews; {@link Place} is a waiter for a lock
  *   {@link ClusterAdmin}       members, backups and health
- * To the leader
- *   {@link ClientContext}      what the parts of a client share
- *   {@link SessionWriter}      numbers writes, so that repeated ones are recognised
- *   {@link RequestQueue}       sends all other requests; both are a {@link BoundedSendQueue}
- *   {@code LeaderRequest}      tries one node after the other until one responds
  * Leases and watches
  *   {@link LeaseRenewer}       renews leases
  *   {@link WatchStream}        one stream of changes, for all watches of the same keys
  * </pre>
  *
- * <p>Below this package, {@code batch} sends commands to one node, and {@code http} all other requests. {@code admin} has the
- * operations of an administrator, and {@code doctor} the findings. All four are internal.
+ * <p>Below this package, {@code calls} brings a request to the leader,
+ * {@code batch} sends commands to one node, and {@code http} all other requests. {@code admin} has the
+ * operations of an administrator, and {@code doctor} the findings. All these are internal.
  */
-// LeaderRequest has no link: Javadoc 17 crashes at a link to a class that implements an interface of a hidden package.
 @NullMarked
 package io.raftlite.client;
 

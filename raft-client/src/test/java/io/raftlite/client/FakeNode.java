@@ -48,7 +48,7 @@ public final class FakeNode implements AutoCloseable {
         }
 
         /** Returns this response from a cluster with certain disks, which refuses what is for another one. */
-        Response ofDisks(String words) {
+        public Response ofDisks(String words) {
             return new Response(status, body, each, words);
         }
 
@@ -65,8 +65,8 @@ public final class FakeNode implements AutoCloseable {
     public record Received(String method, String pathAndQuery, String body) {}
 
     /** A command as it arrived in a batch. */
-    record Command(String text, long session, long sequence, long seen) {
-        static Command of(String text) {
+    public record Command(String text, long session, long sequence, long seen) {
+        public static Command of(String text) {
             return new Command(text, 0, 0, 0);
         }
 
@@ -270,7 +270,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Reads a batch that was received. */
-    static List<Command> commands(Received batch) {
+    public static List<Command> commands(Received batch) {
         return commands(batch.body().getBytes(StandardCharsets.ISO_8859_1));
     }
 
@@ -420,7 +420,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Returns the cluster incarnations that requests named, in order. */
-    List<String> incarnations() {
+    public List<String> incarnations() {
         return List.copyOf(incarnations);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;

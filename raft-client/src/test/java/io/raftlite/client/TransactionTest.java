@@ -10,6 +10,7 @@ import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.TransactionResult.KeyState;
+import io.raftlite.client.calls.ClientFutures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

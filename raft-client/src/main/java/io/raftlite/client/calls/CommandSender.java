@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Chooses the way of one client's commands and queries: in the session, in a batch without it, or as a request of their own. */
-final class CommandSender {
+public final class CommandSender {
     /** How long no frames of the store are sent after an older node has refused one. */
     private static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -27,7 +28,7 @@ final class CommandSender {
                 : leader.send(request, deadline);
     }
 
-    CompletableFuture<NodeResponse> send(ClientRequest request) {
+    public CompletableFuture<NodeResponse> send(ClientRequest request) {
         return request.isOnce() && request.isBatchable() && session.isPresent()
                 ? session.get().send(sender, request)
                 : leader.send(request);
@@ -38,7 +39,7 @@ final class CommandSender {
      *
      * @param fallback has the same effect at every node, and an idempotency key. It is sent only if the frame was certainly not applied
      */
-    CompletableFuture<NodeResponse> send(ClientRequest frame, Supplier<ClientRequest> fallback) {
+    public CompletableFuture<NodeResponse> send(ClientRequest frame, Supplier<ClientRequest> fallback) {
         if ((frame.isOnce() && session.isEmpty()) || System.nanoTime() - fallbackUntilNanos < 0) {
             return leader.send(fallback.get());
         }
@@ -54,12 +55,12 @@ final class CommandSender {
         });
     }
 
-    long expiredSessions() {
+    public long expiredSessions() {
         return session.map(SessionWriter::expiries).orElse(0L);
     }
 
     /** Fails the requests of this client that wait. */
-    void close() {
+    public void close() {
         session.ifPresent(shared -> shared.cancel(sender));
         leader.close();
     }

@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
+import io.raftlite.client.Members;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.batch.BatchCaller;
 import io.raftlite.client.doctor.MemberLists;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Sends requests to the leader, and learns the members from the nodes that respond. */
-final class LeaderCaller {
+public final class LeaderCaller {
     /** Leaves capacity for requests that do not queue, such as the renewals of leases. */
     private static final int MAX_UNBATCHED = HttpCaller.MAX_IN_FLIGHT * 3 / 4;
 
@@ -39,7 +40,7 @@ final class LeaderCaller {
      * @param attemptTimeout the timeout for one node if another one can be asked afterwards
      * @param maxBlock how long a call may block while the queue is full
      */
-    LeaderCaller(
+    public LeaderCaller(
             BatchCaller batches, Endpoints endpoints, Duration timeout, Duration attemptTimeout, Duration maxBlock) {
         this.batches = batches;
         this.endpoints = endpoints;
@@ -51,7 +52,7 @@ final class LeaderCaller {
     }
 
     /** Queues a request, and sends it when the limit of requests in flight allows. */
-    CompletableFuture<NodeResponse> send(ClientRequest request) {
+    public CompletableFuture<NodeResponse> send(ClientRequest request) {
         return (request.isBatchable() ? batched : unbatched).send(request);
     }
 
@@ -64,37 +65,37 @@ final class LeaderCaller {
     }
 
     /** Sends a request without queuing it. */
-    CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline) {
+    public CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline) {
         return send(request, deadline, attemptTimeout);
     }
 
     /** Sends a long poll: the timeouts are extended by {@code wait}. */
-    CompletableFuture<NodeResponse> sendAndWait(ClientRequest request, Duration wait) {
+    public CompletableFuture<NodeResponse> sendAndWait(ClientRequest request, Duration wait) {
         return send(request, Deadline.in(timeout.plus(wait)), attemptTimeout.plus(wait));
     }
 
     /** Sends one attempt of a long poll to this node; the future may be canceled. */
-    CompletableFuture<NodeResponse> poll(URI node, ClientRequest request, Duration wait) {
+    public CompletableFuture<NodeResponse> poll(URI node, ClientRequest request, Duration wait) {
         return caller.poll(node, request, attemptTimeout.plus(wait));
     }
 
     /** Sends an urgent request; a node that takes longer than {@code attempt} is given up. */
-    CompletableFuture<NodeResponse> sendSoon(ClientRequest request, Deadline deadline, Duration attempt) {
+    public CompletableFuture<NodeResponse> sendSoon(ClientRequest request, Deadline deadline, Duration attempt) {
         return send(request, deadline, Durations.min(attempt, attemptTimeout));
     }
 
     /** Sends a request to this node only. */
-    CompletableFuture<NodeResponse> sendTo(URI node, ClientRequest request) {
+    public CompletableFuture<NodeResponse> sendTo(URI node, ClientRequest request) {
         Endpoints one = new Endpoints(List.of(node));
         return new LeaderRequest(batches, one, request, Deadline.in(timeout), attemptTimeout, unused -> {}).begin();
     }
 
-    CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline, Duration attempt) {
+    public CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline, Duration attempt) {
         return new LeaderRequest(batches, endpoints, request, deadline, attempt, this::learn).begin();
     }
 
     /** Records that a node works, and learns the members from it if the known ones may be outdated. */
-    void onResponseFrom(URI node) {
+    public void onResponseFrom(URI node) {
         if (endpoints.mayBeOutdated(System.nanoTime())) {
             learn(node);
         }
@@ -126,7 +127,7 @@ final class LeaderCaller {
     }
 
     /** Fails the queued requests, and all later ones. */
-    void close() {
+    public void close() {
         unbatched.close();
         batched.close();
     }

@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param timeout how long a request may take including retries
  */
-record ClientContext(
+public record ClientContext(
         HttpCaller caller,
         Endpoints endpoints,
         LeaderCaller leader,
@@ -24,12 +24,12 @@ record ClientContext(
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     /** Asks one node for its status, once and with a short timeout, so that a node that is down delays nobody for long. */
-    CompletableFuture<StatusResponse> status(URI node) {
+    public CompletableFuture<StatusResponse> status(URI node) {
         return StreamingCall.status(caller.get(node, StatusResponse.PATH, Durations.min(STATUS_TIMEOUT, timeout)));
     }
 
     /** Throws an exception if the client is closed. */
-    void requireOpen() {
+    public void requireOpen() {
         if (caller.isClosed()) {
             throw ClientFutures.closed();
         }

@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
 import java.net.URI;
 import java.time.Duration;
@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 
 /** What a client passes on to the clients of its groups. It is a copy, because a builder may be changed and used again. */
-record ClientSettings(
+public record ClientSettings(
         List<URI> endpoints,
         Duration timeout,
         Optional<Duration> attemptTimeout,

@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;

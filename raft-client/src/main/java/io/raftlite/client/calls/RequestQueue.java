@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;

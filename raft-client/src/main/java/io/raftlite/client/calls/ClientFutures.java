@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Unavailable;
@@ -21,11 +22,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates the futures that the client returns. They fail only with a {@link RaftClientException}, which is not wrapped.
  */
-final class ClientFutures {
+public final class ClientFutures {
     private static final Logger logger = LoggerFactory.getLogger(ClientFutures.class);
 
     /** The error code with which a closed client fails all calls. */
-    static final String CLOSED = "closed";
+    public static final String CLOSED = "closed";
 
     private final Executor executor;
     private final BooleanSupplier isClosed;
@@ -35,14 +36,14 @@ final class ClientFutures {
      * @param executor completes the futures
      * @param meter receives how long each call took, and how it ended
      */
-    ClientFutures(Executor executor, BooleanSupplier isClosed, BiConsumer<Duration, String> meter) {
+    public ClientFutures(Executor executor, BooleanSupplier isClosed, BiConsumer<Duration, String> meter) {
         this.executor = executor;
         this.isClosed = isClosed;
         this.meter = meter;
     }
 
     /** Begins a call whose future fails if the state machine rejects the command. */
-    <A, T> CompletableFuture<T> begin(Supplier<CompletableFuture<A>> request, Function<A, T> done) {
+    public <A, T> CompletableFuture<T> begin(Supplier<CompletableFuture<A>> request, Function<A, T> done) {
         return begin(request, done, no -> {
             throw no;
         });
@@ -55,7 +56,8 @@ final class ClientFutures {
      * @param done converts the response to the result
      * @param no converts a rejection by the state machine to the result
      */
-    <A, T> CompletableFuture<T> begin(Supplier<CompletableFuture<A>> request, Function<A, T> done, Function<No, T> no) {
+    public <A, T> CompletableFuture<T> begin(
+            Supplier<CompletableFuture<A>> request, Function<A, T> done, Function<No, T> no) {
         CompletableFuture<T> result = new CompletableFuture<>();
         long begun = System.nanoTime();
         try {
@@ -128,7 +130,7 @@ final class ClientFutures {
      * Waits for a future that has its own timeout, and ignores its failure. An interrupt stays set, but does not end the wait,
      * because an interrupted thread must still release its locks and leases.
      */
-    static void awaitQuietly(CompletableFuture<?> work) {
+    public static void awaitQuietly(CompletableFuture<?> work) {
         try {
             work.join();
         } catch (CompletionException | CancellationException failure) {
@@ -141,7 +143,7 @@ final class ClientFutures {
      *
      * @throws RaftClientException if the call failed, or the thread was interrupted, whose flag stays set
      */
-    static <T> T await(CompletableFuture<T> call) {
+    public static <T> T await(CompletableFuture<T> call) {
         try {
             return call.get();
         } catch (InterruptedException interruption) {
@@ -153,7 +155,7 @@ final class ClientFutures {
     }
 
     /** Returns the reason of a failed call. */
-    static RaftClientException toClientException(@Nullable Throwable failure) {
+    public static RaftClientException toClientException(@Nullable Throwable failure) {
         Throwable cause = failure == null ? new IllegalStateException("no cause") : unwrap(failure);
         return cause instanceof RaftClientException toClientException ? toClientException : failed(cause);
     }
@@ -165,7 +167,7 @@ final class ClientFutures {
     }
 
     /** Returns the error for all calls of a closed client. */
-    static Unavailable closed() {
+    public static Unavailable closed() {
         return new Unavailable("the client is closed; nothing was done", CLOSED, "create another client");
     }
 }

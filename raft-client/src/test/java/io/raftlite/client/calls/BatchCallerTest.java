@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
 import static io.raftlite.client.FakeNode.broken;
 import static io.raftlite.client.FakeNode.each;
@@ -9,7 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.Applied;
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Command;
+import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.batch.BatchCaller;

@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.NodeResponse;
@@ -9,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Explains the responses of nodes before release 1.6 to what only later ones can do. */
-final class OlderNodes {
+public final class OlderNodes {
     private OlderNodes() {}
 
     /** Checks that a listing repeats an option. An older node ignores it, and lists everything. */
-    static NodeResponse requireRepeated(String option, NodeResponse response) {
+    public static NodeResponse requireRepeated(String option, NodeResponse response) {
         if (!response.json().has(option)) {
             throw refusal(response.from().toString(), "unsupported");
         }
@@ -21,7 +22,7 @@ final class OlderNodes {
     }
 
     /** Fails like a refused rise if a node is older. Such a node only says that a transaction for version 4 is malformed. */
-    static CompletableFuture<NodeResponse> explain(Throwable failure, ClientContext cluster) {
+    public static CompletableFuture<NodeResponse> explain(Throwable failure, ClientContext cluster) {
         RaftClientException reason = ClientFutures.toClientException(failure);
         if (!(reason instanceof InvalidCommand)) {
             return CompletableFuture.failedFuture(reason);

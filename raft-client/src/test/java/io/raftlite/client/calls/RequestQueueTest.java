@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.calls;
 
 import io.raftlite.client.batch.BatchCaller;
 import io.raftlite.client.http.Endpoints;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * The session and the known leader of a client, and of each of its groups. All clients of one group share them, because a program may create
  * one for each call, and a token can have only so many sessions. Thread-safe.
  */
-final class ClientSessions {
+public final class ClientSessions {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
 
     /** Beyond this, the group that was asked for least recently is forgotten; its clients keep their session. */
@@ -27,19 +27,19 @@ final class ClientSessions {
     private final Shared own;
     private final Map<String, Shared> groups = new LinkedHashMap<>(16, 0.75f, true);
 
-    ClientSessions(ClientSettings settings, Endpoints endpoints, BatchCaller connections) {
+    public ClientSessions(ClientSettings settings, Endpoints endpoints, BatchCaller connections) {
         this.settings = settings;
         this.connections = connections;
         this.own = share(endpoints, connections);
     }
 
     /** Returns the context of the client that owns the connections. */
-    ClientContext ofOwner() {
+    public ClientContext ofOwner() {
         return context(own, connections);
     }
 
     /** Returns the context for a new client of a group. */
-    synchronized ClientContext ofGroup(String name) {
+    public synchronized ClientContext ofGroup(String name) {
         Shared group = groups.computeIfAbsent(name, absent -> {
             Endpoints endpoints = own.endpoints.ofGroup(settings.endpoints().stream()
                     .map(node -> Endpoint.group(node, name))
@@ -85,7 +85,7 @@ final class ClientSessions {
     }
 
     /** Fails the waiting requests of a client, and those of all groups if it is the owner. */
-    void close(ClientContext client) {
+    public void close(ClientContext client) {
         if (client.caller() == connections.caller()) {
             own.session.ifPresent(SessionWriter::close);
             allGroups().forEach(group -> group.session.ifPresent(SessionWriter::close));

@@ -1,0 +1,19 @@
+/**
+ * The way of a call to the leader.
+ *
+ * <pre>
+ *   {@link ClientContext}   what the parts of a client share; {@link ClientSessions} creates it
+ *   {@link CommandSender}   chooses the way of a command or query
+ *   {@link SessionWriter}   numbers writes, so that repeated ones are recognised
+ *   {@link RequestQueue}    sends all other requests; both are a {@link BoundedSendQueue}
+ *   {@code LeaderRequest}   tries one node after the other until one responds
+ *   {@link ClientFutures}   completes the futures of the program
+ * </pre>
+ *
+ * <p>Internal: it may change with every version.
+ */
+// LeaderRequest has no link: Javadoc 17 crashes at a link to a class that implements an interface of a hidden package.
+@NullMarked
+package io.raftlite.client.calls;
+
+import org.jspecify.annotations.NullMarked;
