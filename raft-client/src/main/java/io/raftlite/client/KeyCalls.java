@@ -78,8 +78,7 @@ final class KeyCalls {
 
     private static boolean isDone(NodeResponse response) {
         ByteBuffer result = response.done().orElseThrow().bytes();
-        return !StoreTransactionResult.isTransactionResult(result)
-                || StoreTransactionResult.decode(result).outcome() == StoreTransactionResult.Outcome.DONE;
+        return !StoreTransactionResult.isTransactionResult(result) || StoreTransactionResult.isDone(result);
     }
 
     /** Reads any key. As with text, a read with options cannot join a batch. */

@@ -1,12 +1,13 @@
 package io.raftlite.protocol;
 
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
 
 /** Writes and reads the fields of the store's binary commands and results. A text is its length in 32 bits, then UTF-8. */
 public final class BinaryFields {
@@ -17,6 +18,21 @@ public final class BinaryFields {
     @FunctionalInterface
     public interface Fields {
         void writeTo(DataOutputStream out) throws IOException;
+    }
+
+    /** Unlike a {@code ByteArrayOutputStream}, it takes no lock for each field. */
+    private static final class Output extends OutputStream {
+        private ByteBuffer buffer = ByteBuffer.allocate(64);
+
+        @Override
+        public void write(int value) {
+            buffer = CommandFrames.withCapacity(buffer, 1).put((byte) value);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            buffer = CommandFrames.withCapacity(buffer, length).put(bytes, offset, length);
+        }
     }
 
     private BinaryFields() {}
@@ -30,13 +46,13 @@ public final class BinaryFields {
     }
 
     public static ByteBuffer of(Fields content) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        Output bytes = new Output();
         try {
             content.writeTo(new DataOutputStream(bytes));
         } catch (IOException impossible) {
             throw new UncheckedIOException("memory takes every write", impossible);
         }
-        return ByteBuffer.wrap(bytes.toByteArray());
+        return ByteBuffer.wrap(Arrays.copyOf(bytes.buffer.array(), bytes.buffer.position()));
     }
 
     public static void writeText(String text, DataOutputStream out) throws IOException {

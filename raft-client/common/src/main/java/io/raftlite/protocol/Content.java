@@ -35,15 +35,36 @@ public final class Content {
     }
 
     public static Content of(byte[] bytes, int offset, int length) {
+        if (beginsAsBinary(bytes, offset, length)) {
+            return binary(bytes, offset, length);
+        }
         // Decoding replaces invalid bytes, so only a text with the replacement character needs a second check.
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
         if (text.indexOf('\uFFFD') >= 0) {
             byte[] again = text.getBytes(StandardCharsets.UTF_8);
             if (!Arrays.equals(again, 0, again.length, bytes, offset, offset + length)) {
-                return new Content(new String(bytes, offset, length, StandardCharsets.ISO_8859_1), true);
+                return binary(bytes, offset, length);
             }
         }
         return of(text);
+    }
+
+    /** Recognizes most binary values by their first bytes, because decoding invalid UTF-8 is slow. False decides nothing. */
+    private static boolean beginsAsBinary(byte[] bytes, int offset, int length) {
+        boolean followsAscii = true;
+        for (int i = offset; i < offset + Math.min(length, 32); i++) {
+            int next = Byte.toUnsignedInt(bytes[i]);
+            // UTF-8 has no byte above F4, and no character begins with 80 to C1.
+            if (next > 0xF4 || (followsAscii && next >= 0x80 && next <= 0xC1)) {
+                return true;
+            }
+            followsAscii = next < 0x80;
+        }
+        return false;
+    }
+
+    private static Content binary(byte[] bytes, int offset, int length) {
+        return new Content(new String(bytes, offset, length, StandardCharsets.ISO_8859_1), true);
     }
 
     /** Decodes base64, or throws {@link IllegalArgumentException}. */

@@ -389,7 +389,8 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     /** Returns whether text commands, such as {@code SET k=v}, take this key too. */
     public static boolean isTextCommandKey(String key) {
         for (int i = 0; i < key.length(); i++) {
-            if (key.charAt(i) == '=' || Character.isWhitespace(key.charAt(i))) {
+            char next = key.charAt(i);
+            if (next == '=' || ((next <= ' ' || next > '~') && Character.isWhitespace(next))) {
                 return false;
             }
         }

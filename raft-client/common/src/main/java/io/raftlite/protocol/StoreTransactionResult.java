@@ -72,6 +72,11 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
         return result.get(result.position()) == CODE;
     }
 
+    /** Returns whether a result is that of a transaction which was executed, without decoding it. */
+    public static boolean isDone(ByteBuffer result) {
+        return isTransactionResult(result) && result.get(result.position() + 1) == Outcome.DONE.code;
+    }
+
     /**
      * Decodes the result of the store for a transaction.
      *

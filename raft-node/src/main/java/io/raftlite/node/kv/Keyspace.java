@@ -135,11 +135,13 @@ final class Keyspace {
 
     /** Sets a key, which then belongs to {@code lease}, or to none if that is 0. */
     void put(long index, String key, Content value, long lease) {
-        detach(PackedItem.probe(key));
+        byte[] item = PackedItem.of(key, new Value(value, index, lease));
+        detach(item);
         if (lease != 0) {
             leases.attach(lease, key);
         }
-        change(index, key, value, lease);
+        items.put(item);
+        changes.changed(index, key, value);
     }
 
     /** Executes a {@link Command#plainSetting}. */

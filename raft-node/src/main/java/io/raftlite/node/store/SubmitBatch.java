@@ -253,6 +253,10 @@ final class SubmitBatch extends BatchRequest {
     }
 
     private void writeTransaction(Applied applied) {
+        if (StoreTransactionResult.isDone(applied.result())) {
+            format.done(applied.result(), applied);
+            return;
+        }
         StoreTransactionResult result = transactionResult(applied).orElse(null);
         if (result == null) {
             format.problem(Problem.INVALID_COMMAND.response(
