@@ -106,7 +106,8 @@ final class RecipeRun {
             }
             case DELETE -> {
                 mayOverlap = true;
-                direct.deletePrefix(folder).join();
+                // Registrations are spared, because a deleted one does not come back.
+                direct.deletePrefix(folder + "lock/").join();
             }
         }
         observe(Duration.ofMillis(random.nextInt(500, 3_000)));

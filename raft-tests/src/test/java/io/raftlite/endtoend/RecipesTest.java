@@ -596,18 +596,17 @@ class RecipesTest {
 
     @Test
     @Tag("long")
-    void a_delete_ends_permits_and_write_locks_and_registrations_come_back() throws Exception {
+    void a_delete_ends_permits_and_write_locks_and_a_registration_stays_deleted() throws Exception {
         try (Permit permit = Semaphore.acquire(client, "deleted/permits", 2, LONG);
                 Permit reader = ReadWriteLock.read(client, "deleted/read", LONG);
                 Lock writer = ReadWriteLock.write(client, "deleted/write", LONG);
                 Lock spared = Lock.acquire(client, "spared", LONG);
-                Registration plain = new Registration(client, "deleted/services", "one");
-                Registration spaced = new Registration(client, "deleted/services", "with space")) {
+                Registration deleted = new Registration(client, "deleted/services", "one")) {
             client.deletePrefix("deleted/").join();
 
             await().atMost(LONG).until(() -> !permit.isHeld() && !reader.isHeld() && !writer.isHeld());
-            await().atMost(LONG)
-                    .until(() -> client.count("deleted/").join() == 2 && plain.isRegistered() && spaced.isRegistered());
+            assertThat(deleted.isRegistered()).as("keeps its lease").isTrue();
+            assertThat(client.count("deleted/").join()).isZero();
             assertThat(spared.isHeld()).isTrue();
         }
     }

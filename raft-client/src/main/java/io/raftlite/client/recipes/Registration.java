@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
  * <p>If the process ends without closing it, the address expires after the time to live (TTL). The same happens if the
  * process is paused for that long, or cannot reach the cluster; when it resumes, it registers itself again. So an
  * address in the list may be of a service that does not respond, and a running service may be missing for a moment.
- * A key that somebody deletes is set again after the next renewal.
  */
 public final class Registration implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(Registration.class);
@@ -68,7 +67,6 @@ public final class Registration implements AutoCloseable {
             }
         }
         isRegistered = true;
-        lease.requireKey(key);
         lease.onLost(this::registerAgain);
     }
 
@@ -105,7 +103,6 @@ public final class Registration implements AutoCloseable {
             }
         }
         if (failure == null) {
-            heldLease.requireKey(key);
             heldLease.onLost(this::registerAgain);
         } else {
             logger.warn("not registered, tries again key={} reason={}", key, failure.getMessage());
