@@ -11,6 +11,7 @@ import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -28,6 +29,9 @@ final class LeaseRequests {
     private static final Duration MAX_ATTEMPT = Duration.ofMinutes(1);
     private static final Duration MAX_HEDGE_DELAY = Duration.ofSeconds(3);
     private static final Duration END_PAUSE = Duration.ofMillis(500);
+
+    /** The codes of a refusal by a proxy, and by the client's own full queue, which a retry skips. */
+    private static final Set<String> TRANSIENT_REFUSALS = Set.of("no-node", "overloaded");
 
     private final ClientContext cluster;
 
@@ -105,7 +109,7 @@ final class LeaseRequests {
                                 .noneMatch(item -> item.key().equals(key)));
     }
 
-    /** Ends a lease. A refusal by a proxy is retried for the client's timeout, because others may wait for its keys. */
+    /** Ends a lease. A refusal that may pass is retried for the client's timeout, because others may wait for its keys. */
     CompletableFuture<?> end(LeaseState lease) {
         CompletableFuture<NodeResponse> ended = new CompletableFuture<>();
         ClientRequest request = ClientRequest.delete(PATH + "/" + lease.id());
@@ -121,7 +125,8 @@ final class LeaseRequests {
         var unused = sent.whenComplete((response, failure) -> {
             if (failure == null) {
                 ended.complete(response);
-            } else if (ClientFutures.toClientException(failure).code().equals("no-node")
+            } else if (TRANSIENT_REFUSALS.contains(
+                            ClientFutures.toClientException(failure).code())
                     && deadline.left().compareTo(END_PAUSE) > 0) {
                 cluster.caller()
                         .later(

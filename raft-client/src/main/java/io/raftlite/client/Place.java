@@ -115,6 +115,7 @@ public final class Place implements AutoCloseable {
         }
         long held = first.join();
         return new Transaction(cluster, incarnation)
+                .ofPlace()
                 .ifVersion(queue + "/" + String.format(Locale.ROOT, "%020d", held), held);
     }
 

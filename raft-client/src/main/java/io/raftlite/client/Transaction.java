@@ -47,6 +47,7 @@ public final class Transaction {
     private final List<Step> steps = new ArrayList<>();
     private final Set<Lease> used = new LinkedHashSet<>();
     private boolean hasVersion;
+    private boolean isOfPlace;
 
     /** @param incarnation the cluster incarnation of the versions in its conditions */
     Transaction(ClientContext cluster, KnownIncarnation incarnation) {
@@ -226,10 +227,25 @@ public final class Transaction {
     private CompletableFuture<TransactionResult> send(StoreTransaction transaction) {
         return cluster.commands()
                 .send(bound(ClientRequest.transaction(transaction)), () -> bound(TransactionJson.request(transaction)))
+                .exceptionallyCompose(failure -> maySkipSession(failure)
+                        ? cluster.leader().send(bound(TransactionJson.request(transaction)))
+                        : CompletableFuture.failedFuture(failure))
                 .exceptionallyCompose(failure -> transaction.isExtended()
                         ? OlderNodes.explain(failure, cluster)
                         : CompletableFuture.failedFuture(failure))
                 .thenCompose(response -> result(transaction, response));
+    }
+
+    Transaction ofPlace() {
+        isOfPlace = true;
+        return this;
+    }
+
+    /** Recipes must work although the session's queue is full, or the token's quota of sessions is used up. */
+    private boolean maySkipSession(Throwable failure) {
+        return (isOfPlace || !used.isEmpty())
+                && ClientFutures.toClientException(failure) instanceof RaftClientException.Refused refused
+                && refused.code().equals("overloaded");
     }
 
     private ClientRequest bound(ClientRequest request) {

@@ -218,4 +218,33 @@ class LockHoldersTest {
         // The key of the lock is read only after a successful renewal.
         await().atMost(WAIT).until(() -> !node.received("/submit").isEmpty());
     }
+
+    @Test
+    void a_lease_ends_although_the_queue_of_requests_is_full() {
+        Lease lease = client.lease(TTL).opened().join();
+        node.silentFor("/api/v1/kv");
+        boolean isFull = false;
+        while (!isFull) {
+            isFull = client.scan("a", "", 1).isDone();
+        }
+
+        lease.close();
+
+        assertThat(deletes(LEASES)).isOne();
+    }
+
+    @Test
+    void a_key_of_a_lease_is_set_although_the_queue_of_the_session_is_full() {
+        node.silentFor("/api/v1/sessions");
+        boolean isFull = false;
+        while (!isFull) {
+            isFull = client.set("a", "b").isDone();
+        }
+        node.on("/api/v1/txn", FakeNode.problem(403, "forbidden", "not-applied", false));
+
+        assertThat(client.transaction().set("a", "b", client.lease(TTL)).submit())
+                .failsWithin(WAIT);
+
+        assertThat(node.received("/api/v1/txn")).hasSize(1);
+    }
 }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.recipes.ReadWriteLock;
+import io.raftlite.client.recipes.Registration;
+import io.raftlite.client.recipes.Semaphore;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.store.KeyValueNode;
@@ -63,6 +66,12 @@ class SessionQuotaTest {
                     });
             assertThat(client.admin().examine().toString())
                     .contains("'shop' has used up its quota", "share one client");
+
+            // Recipes need no session.
+            Semaphore.acquire(client, "permits", 1, Duration.ofMinutes(1)).close();
+            ReadWriteLock.write(client, "report", Duration.ofMinutes(1)).close();
+            new Registration(client, "services", "one").close();
+            assertThat(client.count("").join()).isZero();
         }
     }
 }
