@@ -258,9 +258,22 @@ public final class Transaction {
         }
         StoreTransactionResult result =
                 StoreTransactionResult.decode(response.done().get().bytes());
+        if (lacksValues(result)) {
+            // Nothing was changed, and a request of its own has room for the values.
+            return cluster.leader()
+                    .send(bound(TransactionJson.request(transaction)))
+                    .thenApply(TransactionResult::of);
+        }
         return result.outcome() == StoreTransactionResult.Outcome.NOT_TEXT
                 ? send(transaction.readingBytes())
                 : CompletableFuture.completedFuture(TransactionResult.of(
                         transaction.steps(), result, response.done().get()));
+    }
+
+    /** A node drops the values of failed conditions if the results of a batch are too large together. */
+    private static boolean lacksValues(StoreTransactionResult result) {
+        return result.outcome() == StoreTransactionResult.Outcome.COMPARE_FAILED
+                && result.items().stream()
+                        .anyMatch(item -> item.version() > 0 && item.value().isEmpty());
     }
 }

@@ -129,4 +129,24 @@ class StoreFramesTest {
             assertThat(results).allMatch(result -> result.join().value("large").equals(Optional.of(large)));
         }
     }
+
+    @Test
+    void failed_conditions_have_their_values_also_if_those_do_not_fit_into_one_batch() {
+        String large = "x".repeat(600_000);
+        try (RaftClient writer = client(true);
+                RaftClient client = client(true)) {
+            writer.set("large", large).join();
+            List<CompletableFuture<Boolean>> hasValue = new ArrayList<>();
+
+            for (int i = 0; i < 60; i++) {
+                hasValue.add(client.transaction()
+                        .ifAbsent("large")
+                        .set("large", "")
+                        .submit()
+                        .thenApply(result -> result.failed().get(0).value().equals(Optional.of(large))));
+            }
+
+            assertThat(hasValue.stream().map(CompletableFuture::join)).containsOnly(true);
+        }
+    }
 }
