@@ -64,6 +64,9 @@ class SessionQuotaTest {
                                 .hasMessageStartingWith("the token 'shop' has used up its quota of 5000 sessions");
                         assertThat(refused.hint()).contains("share one client");
                     });
+            assertThat(client.transaction().set("key", "value").submit().join().isDone())
+                    .as("a transaction needs no session, as in release 1.6")
+                    .isTrue();
             assertThat(client.admin().examine().toString())
                     .contains("'shop' has used up its quota", "share one client");
 

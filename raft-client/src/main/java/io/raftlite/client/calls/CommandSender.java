@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /** Chooses the way of one client's commands and queries: in the session, in a batch without it, or as a request of their own. */
 public final class CommandSender {
-    /** How long no frames of the store are sent after an older node has refused one. */
+    /** How long no frames of the store are sent after an older node has refused one, or the token has no session left. */
     private static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaderCaller leader;
@@ -45,8 +45,9 @@ public final class CommandSender {
         }
         return send(frame).exceptionallyCompose(failure -> {
             RaftClientException reason = ClientFutures.toClientException(failure);
-            if (reason instanceof RaftClientException.InvalidCommand
-                    && reason.code().equals("malformed")) {
+            boolean isOlderNode = reason instanceof RaftClientException.InvalidCommand
+                    && reason.code().equals("malformed");
+            if (isOlderNode || reason.code().equals(LeaderRequest.SESSION_QUOTA)) {
                 fallbackUntilNanos = System.nanoTime() + FALLBACK_NANOS;
             } else if (!reason.code().equals(SessionWriter.OTHER_INCARNATION)) {
                 return CompletableFuture.failedFuture(reason);

@@ -54,7 +54,7 @@ final class LeaderRequest implements Attempt.Reply {
     /** The code for a command whose result the cluster no longer keeps. */
     static final String SEEN = "already-seen";
 
-    /** Only between this class and the session, which must not wait for that quota. Programs get {@code overloaded}. */
+    /** Only within this package, because a session must not wait for that quota. Programs get {@code overloaded}. */
     static final String SESSION_QUOTA = "session-quota";
 
     private static final int MAX_HOPS = 3;

@@ -163,7 +163,9 @@ final class SessionWriter extends BoundedSendQueue {
             RaftClientException shown = reason.code().equals(LeaderRequest.SESSION_QUOTA)
                     ? new Refused(String.valueOf(reason.getMessage()), "overloaded", reason.hint())
                     : reason;
-            refused.forEach(write -> write.response().completeExceptionally(shown));
+            // A frame of the store keeps the code, because it has a fallback that needs no session.
+            refused.forEach(write ->
+                    write.response().completeExceptionally(write.request().isStoreFrame() ? reason : shown));
         }
         advance();
     }
