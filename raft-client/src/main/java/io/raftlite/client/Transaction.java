@@ -241,7 +241,7 @@ public final class Transaction {
         return this;
     }
 
-    /** Recipes must work although the session's queue is full, or the token's quota of sessions is used up. */
+    /** Recipes must work although the session's queue is full. */
     private boolean maySkipSession(Throwable failure) {
         return (isOfPlace || !used.isEmpty())
                 && ClientFutures.toClientException(failure) instanceof RaftClientException.Refused refused
