@@ -1,0 +1,43 @@
+package io.raftlite.common;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class PacingTest {
+    private final Pacing pacing = new Pacing();
+    private long nowNanos;
+
+    private long spacingAfter(int rounds, long micros) {
+        for (int i = 0; i < rounds; i++) {
+            pacing.onRound(nowNanos, nowNanos + micros * 1_000);
+            nowNanos += micros * 1_000;
+        }
+        return pacing.spacingNanos();
+    }
+
+    @Test
+    void batches_overlap_at_a_distance() {
+        assertThat(spacingAfter(1, 64_000)).isEqualTo(2_000_000);
+    }
+
+    @Test
+    void batches_do_not_overlap_nearby_even_if_load_makes_the_rounds_long() {
+        assertThat(spacingAfter(20, 700)).isEqualTo(Pacing.NEVER);
+        assertThat(spacingAfter(100, 64_000)).isEqualTo(Pacing.NEVER);
+    }
+
+    @Test
+    void a_route_that_stays_longer_counts_as_distance() {
+        spacingAfter(20, 700);
+
+        assertThat(spacingAfter(400, 64_000)).isBetween(1_900_000L, 2_000_000L);
+    }
+
+    @Test
+    void one_pause_does_not_end_the_overlapping() {
+        spacingAfter(20, 40_000);
+
+        assertThat(spacingAfter(1, 2_000_000)).isLessThan(10_000_000);
+    }
+}
