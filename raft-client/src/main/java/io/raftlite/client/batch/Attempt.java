@@ -4,14 +4,15 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.CommandFrames;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of a request, at one node.
  *
  * @param forwards whether the node may forward the request to the leader
- * @param deadline when this attempt times out
- * @param limit until when a node that works on it may take; see {@link io.raftlite.client.http.AttemptDeadline}
+ * @param deadline when this attempt times out, unless it waits for earlier batches to which the node responds
+ * @param limit when the whole request times out
  */
 public record Attempt(ClientRequest request, boolean forwards, Deadline deadline, Deadline limit, Reply reply) {
     /** Receives the result of an attempt, once: a response or a failure, such as an {@link HttpFailure}. */
@@ -19,12 +20,47 @@ public record Attempt(ClientRequest request, boolean forwards, Deadline deadline
         void take(@Nullable NodeResponse response, @Nullable Throwable failure);
     }
 
+    /** Ends an attempt that was not sent in time, although the node responds to the batches before it. */
+    public static final class Backlog extends Exception {
+        Backlog() {
+            super("earlier commands took all the time", null, false, false);
+        }
+    }
+
     String path() {
         return forwards ? request.pathAndQuery() : request.withoutForwarding();
     }
 
+    /** Returns the share of a batch that the request takes. Some have small frames, but may have large results. */
+    int weightBytes() {
+        return request.content().orElseThrow().isReadingWrite()
+                ? Math.max(request.length(), BatchStream.MAX_BYTES / CommandFrames.MAX_READING_WRITES)
+                : request.length();
+    }
+
+    /** Returns whether the node has responded to an earlier batch while this attempt waited. */
+    private boolean beganBefore(long respondedNanos) {
+        return respondedNanos + deadline.timeout().toNanos() - deadline.atNanos() > 0;
+    }
+
+    /** Returns the deadline, which begins anew with each response to an earlier batch: waiting for those is no failure of the node. */
+    Deadline deadline(long respondedNanos) {
+        return beganBefore(respondedNanos)
+                ? new Deadline(
+                        deadline.timeout(),
+                        Deadline.in(deadline.timeout(), respondedNanos)
+                                .orEarlier(limit)
+                                .atNanos())
+                : deadline;
+    }
+
     /** Returns until when the request may wait to be sent; half of its time is reserved for the node. */
-    long sendByNanos() {
-        return deadline.atNanos() - deadline.timeout().toNanos() / 2;
+    long sendByNanos(long respondedNanos) {
+        return deadline(respondedNanos).atNanos() - deadline.timeout().toNanos() / 2;
+    }
+
+    /** Returns whether the node has been silent for so long that another one should be tried. */
+    boolean isStalled(long respondedNanos, long nowNanos) {
+        return nowNanos - respondedNanos >= deadline.timeout().toNanos() / 2;
     }
 }

@@ -69,7 +69,11 @@ public final class BatchCaller {
                         node,
                         attempt.request(),
                         attempt.path(),
-                        new AttemptDeadline(caller, node, attempt.deadline(), attempt.limit()))
+                        new AttemptDeadline(
+                                caller,
+                                node,
+                                attempt.deadline(),
+                                attempt.request().mayBeSlow() ? attempt.limit() : attempt.deadline()))
                 .whenComplete((response, failure) -> attempt.reply()
                         .take(
                                 response == null || response.each().isEmpty()

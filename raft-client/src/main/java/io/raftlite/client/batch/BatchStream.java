@@ -171,6 +171,7 @@ final class BatchStream {
             inFlightBytes -= sent.bytes;
         }
         if (frame.status() == StreamFrames.DECLINED) {
+            sent.batch.declined();
             sent.batch.sendOverHttp(delivery::deliver);
             return;
         }

@@ -2,26 +2,46 @@ package io.raftlite.client.batch;
 
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.common.Pacing;
 import io.raftlite.protocol.CommandFrames;
+import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One path of one group at a node, and the commands that wait for it. A batch has the commands of one destination. The waiting
- * commands are guarded by the {@link NodeQueue} of the node.
+ * One path of one group at a node, and the commands that wait for it. A batch has the commands of one destination. It is
+ * guarded by the {@link NodeQueue} of the node.
  */
 public final class Destination {
+    private static final int MAX_HTTP_BYTES = 1 << 20;
+
     private final HttpCaller caller;
     private final URI node;
     private final String path;
     private final String target;
     private final ArrayDeque<Attempt> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Flight> inFlight = new ArrayDeque<>();
+    private long waitingBytes;
+
+    /** When the node has last executed a batch; long ago at first. */
+    private volatile long respondedNanos = System.nanoTime() - Long.MAX_VALUE / 4;
+
+    /** Whether the first waiting command must not follow a batch that is in flight. */
+    private boolean isHeld;
+
+    /** Whether the {@link NodeQueue} will send the next batch with its next flush. */
+    boolean isReady;
+
+    /** Whether the {@link NodeQueue} has a timer for the next batch. */
+    boolean isPaced;
 
     /**
      * @param caller the caller of the group's client
@@ -53,42 +73,107 @@ public final class Destination {
 
     void add(Attempt attempt) {
         waiting.add(attempt);
+        waitingBytes += attempt.weightBytes();
     }
 
-    boolean isEmpty() {
-        return waiting.isEmpty();
+    boolean isIdle() {
+        return waiting.isEmpty() && inFlight.isEmpty();
+    }
+
+    long respondedNanos() {
+        return respondedNanos;
     }
 
     /** Returns until when each command may wait. */
     LongStream sendByNanos() {
-        return waiting.stream().mapToLong(Attempt::sendByNanos);
+        return waiting.stream().mapToLong(attempt -> attempt.sendByNanos(respondedNanos));
     }
 
-    /** Moves the commands that have waited too long to {@code late}. */
-    void takeLate(long nowNanos, List<Attempt> late) {
-        waiting.removeIf(attempt -> attempt.sendByNanos() - nowNanos <= 0 && late.add(attempt));
+    /** Removes the commands that have waited too long, and adds a task for each that fails it. */
+    void takeLate(long nowNanos, List<Runnable> failures) {
+        List<Attempt> late = new ArrayList<>();
+        waiting.removeIf(attempt -> attempt.sendByNanos(respondedNanos) - nowNanos <= 0 && late.add(attempt));
+        for (Attempt attempt : late) {
+            waitingBytes -= attempt.weightBytes();
+            boolean isStalled = attempt.isStalled(respondedNanos, nowNanos);
+            failures.add(() -> attempt.reply()
+                    .take(
+                            null,
+                            isStalled
+                                    ? new HttpFailure(
+                                            new IOException(
+                                                    "earlier commands had no response in time, and this one was not sent"),
+                                            false)
+                                    : new Attempt.Backlog()));
+        }
+    }
+
+    /** Returns how long the next batch must wait; {@link Pacing#NEVER} if there is none, or it needs the results of those in flight. */
+    long waitNanos(@Nullable BatchStream stream, SendWindow window) {
+        if (waiting.isEmpty() || inFlight.isEmpty()) {
+            return waiting.isEmpty() ? Pacing.NEVER : 0;
+        }
+        // A full batch cannot grow by waiting.
+        boolean isFull = waitingBytes > BatchStream.MAX_BYTES || waiting.size() >= CommandFrames.MAX_COMMANDS;
+        long spacingNanos = isFull ? 0 : window.spacingNanos();
+        if (spacingNanos == Pacing.NEVER
+                || isHeld
+                || inFlight.size() >= Pacing.MAX_IN_FLIGHT
+                || !window.fits(Math.min(waitingBytes, BatchStream.MAX_BYTES))) {
+            return Pacing.NEVER;
+        }
+        long leftNanos = inFlight.getLast().sentNanos() + spacingNanos - System.nanoTime();
+        isHeld = leftNanos <= 0 && !mayFollow(waiting.element(), stream);
+        return isHeld ? Pacing.NEVER : leftNanos;
+    }
+
+    /** Only one stream keeps batches in order, and only if its node does not forward them. */
+    private boolean mayFollow(Attempt next, @Nullable BatchStream stream) {
+        for (Flight earlier : inFlight) {
+            if (stream == null
+                    || !earlier.isOn(stream)
+                    || next.forwards()
+                    || next.weightBytes() > BatchStream.MAX_BYTES
+                    || earlier.conflictsWith(next.request())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Removes the commands for the next batch, which are for one cluster incarnation. A single command may exceed the size. */
-    List<Attempt> take(int maxBytes) {
+    Flight take(@Nullable BatchStream stream, SendWindow window) {
+        int maxBytes = stream == null ? MAX_HTTP_BYTES : BatchStream.MAX_BYTES;
         List<Attempt> batch = new ArrayList<>();
         int bytes = 0;
         int readingWrites = 0;
         Optional<KnownIncarnation> incarnation = Optional.empty();
         while (!waiting.isEmpty() && batch.size() < CommandFrames.MAX_COMMANDS) {
-            ClientRequest next = waiting.element().request();
-            bytes += next.length();
+            Attempt attempt = waiting.element();
+            ClientRequest next = attempt.request();
             readingWrites += next.content().orElseThrow().isReadingWrite() ? 1 : 0;
             boolean isForAnother = incarnation.isPresent()
                     && next.incarnation().isPresent()
                     && !next.incarnation().equals(incarnation);
-            if (!batch.isEmpty()
-                    && (bytes > maxBytes || readingWrites > CommandFrames.MAX_READING_WRITES || isForAnother)) {
+            boolean fits =
+                    bytes + attempt.weightBytes() <= maxBytes && readingWrites <= CommandFrames.MAX_READING_WRITES;
+            if (!batch.isEmpty() && (!fits || isForAnother || !mayFollow(attempt, stream))) {
                 break;
             }
+            bytes += attempt.weightBytes();
             incarnation = incarnation.or(next::incarnation);
             batch.add(waiting.remove());
         }
-        return batch;
+        waitingBytes -= bytes;
+        inFlight.add(new Flight(batch, bytes, window, stream));
+        return inFlight.getLast();
+    }
+
+    void ended(Flight flight, SentBatch batch) {
+        inFlight.remove(flight);
+        isHeld = false;
+        if (batch.isExecuted()) {
+            respondedNanos = batch.endedNanos();
+        }
     }
 }

@@ -1,8 +1,7 @@
 package io.raftlite.client.batch;
 
 import io.raftlite.client.http.HttpCaller;
-import io.raftlite.client.http.HttpFailure;
-import java.io.IOException;
+import io.raftlite.common.Pacing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,23 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that wait for one node, of all its groups. A command is sent at once if its {@link Destination} has no batch in
- * flight. Later commands wait for the results of that batch, and are then sent together:
- *
- * <pre>
- *            add              flush
- *   idle ---------&gt; ready ---------&gt; in flight
- *    ^                ^                  |
- *    +----------------+------------------+  resume: ready again if commands have arrived meanwhile
- * </pre>
+ * flight. Later commands are sent together: when the {@link SendWindow} lets them follow, or else after the results.
  *
  * <p>A flush sends a batch for each ready destination: with one write on the {@link BatchStream} of the node, or else as HTTP
  * requests. Waking a thread takes longer than a write, so the thread that adds a command, or delivers results, also flushes.
  * One timer expires the commands that wait here, and the batches on the streams. Thread-safe; no method blocks.
  */
 final class NodeQueue {
-    private static final int MAX_HTTP_BYTES = 1 << 20;
-
-    private record Taken(Destination destination, List<Attempt> attempts) {}
+    private record Taken(Destination destination, Flight flight) {}
 
     private final HttpCaller caller;
     private final ResultDelivery delivery;
@@ -41,6 +31,7 @@ final class NodeQueue {
     private final Set<Destination> busy = new HashSet<>();
 
     private final ArrayDeque<Destination> ready = new ArrayDeque<>();
+    private final SendWindow window = new SendWindow();
 
     /** The stream to which a thread is writing. */
     private @Nullable BatchStream writing;
@@ -62,25 +53,46 @@ final class NodeQueue {
     void add(Destination destination, Attempt attempt) {
         synchronized (this) {
             destination.add(attempt);
-            setTimer(attempt.sendByNanos());
-            if (!busy.add(destination)) {
+            setTimer(attempt.sendByNanos(destination.respondedNanos()));
+            busy.add(destination);
+            if (!becomesReady(destination)) {
                 return;
             }
-            ready.add(destination);
         }
         send(destination);
     }
 
-    /** Lets a destination send its next batch, after the results of its last one were delivered. */
-    private void resume(Destination destination) {
+    /** Lets a destination send its next batch if that is due, after a change under the lock. */
+    private void resume(Destination destination, Runnable change) {
         synchronized (this) {
-            if (destination.isEmpty()) {
-                busy.remove(destination);
+            change.run();
+            if (!becomesReady(destination)) {
                 return;
             }
-            ready.add(destination);
         }
         send(destination);
+    }
+
+    /** Queues a destination whose next batch is due, or sets a timer for it. The caller must hold the lock. */
+    private boolean becomesReady(Destination destination) {
+        if (destination.isReady) {
+            return false;
+        }
+        long waitNanos = destination.waitNanos(streams.current(), window);
+        if (waitNanos <= 0) {
+            destination.isReady = true;
+            ready.add(destination);
+        } else if (destination.isIdle()) {
+            busy.remove(destination);
+        } else if (waitNanos != Pacing.NEVER && !destination.isPaced) {
+            destination.isPaced = true;
+            Runnable again = () -> resume(destination, () -> destination.isPaced = false);
+            // The end of a delivery often frees the destination, which saves the timer.
+            if (!delivery.defer(again)) {
+                caller.later(waitNanos, again);
+            }
+        }
+        return destination.isReady;
     }
 
     private void send(Destination destination) {
@@ -95,19 +107,25 @@ final class NodeQueue {
     private void flush() {
         BatchStream stream;
         List<Taken> taken;
-        List<Attempt> late = new ArrayList<>();
+        List<Runnable> late = new ArrayList<>();
         synchronized (this) {
             stream = streams.current();
             if (ready.isEmpty() || (stream != null && stream == writing)) {
                 return;
             }
             writing = stream;
-            taken = takeReady(stream == null ? MAX_HTTP_BYTES : BatchStream.MAX_BYTES, late);
+            taken = takeReady(stream, late);
         }
         failUnsent(late);
         List<SentBatch> batches = new ArrayList<>(taken.size());
         for (Taken one : taken) {
-            batches.add(new SentBatch(one.destination, one.attempts, () -> resume(one.destination)));
+            batches.add(new SentBatch(
+                    one.destination,
+                    one.flight,
+                    batch -> resume(one.destination, () -> {
+                        one.destination.ended(one.flight, batch);
+                        window.close(one.flight, batch);
+                    })));
         }
         if (stream == null) {
             batches.forEach(batch -> batch.sendOverHttp(delivery::deliver));
@@ -116,19 +134,19 @@ final class NodeQueue {
         }
     }
 
-    /** Removes a batch from each ready destination. The caller must hold the lock. */
-    private List<Taken> takeReady(int maxBytes, List<Attempt> late) {
+    /** Removes the batches that are due from each ready destination. The caller must hold the lock. */
+    private List<Taken> takeReady(@Nullable BatchStream stream, List<Runnable> late) {
         List<Taken> taken = new ArrayList<>(ready.size());
         long now = System.nanoTime();
         while (!ready.isEmpty()) {
             Destination destination = ready.remove();
             // A batch has the time of its most urgent command, so late commands must not join it.
             destination.takeLate(now, late);
-            if (destination.isEmpty()) {
-                busy.remove(destination);
-            } else {
-                taken.add(new Taken(destination, destination.take(maxBytes)));
+            while (destination.waitNanos(stream, window) <= 0) {
+                taken.add(new Taken(destination, destination.take(stream, window)));
             }
+            destination.isReady = false;
+            var unused = becomesReady(destination);
         }
         return taken;
     }
@@ -171,7 +189,7 @@ final class NodeQueue {
 
     private void expire(long firedNanos) {
         streams.all().forEach(BatchStream::expire);
-        List<Attempt> late = new ArrayList<>();
+        List<Runnable> late = new ArrayList<>();
         synchronized (this) {
             if (!isTimed || timerNanos != firedNanos) {
                 return;
@@ -190,11 +208,9 @@ final class NodeQueue {
     }
 
     /** Fails commands on another thread, because their callbacks may block, and this thread holds the batches of others. */
-    private void failUnsent(List<Attempt> late) {
+    private void failUnsent(List<Runnable> late) {
         if (!late.isEmpty()) {
-            HttpFailure notSent = new HttpFailure(
-                    new IOException("earlier commands had no response in time, and this one was not sent"), false);
-            caller.execute(() -> late.forEach(attempt -> attempt.reply().take(null, notSent)));
+            caller.execute(() -> late.forEach(Runnable::run));
         }
     }
 }

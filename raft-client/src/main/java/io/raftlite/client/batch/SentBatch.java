@@ -7,6 +7,7 @@ import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.protocol.StreamFrames;
+import java.net.HttpURLConnection;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,27 +19,36 @@ import org.jspecify.annotations.Nullable;
 final class SentBatch {
     private final Destination destination;
     private final List<Attempt> attempts;
-    private final Runnable resume;
+    private final Flight flight;
+    private final Consumer<SentBatch> resume;
     private final ClientRequest request;
     private final AttemptDeadline deadline;
     private @Nullable NodeResponse response;
     private @Nullable Throwable failure;
+    private long endedNanos;
+    private boolean wasDeclined;
 
     /** @param resume lets the destination send its next batch */
-    SentBatch(Destination destination, List<Attempt> attempts, Runnable resume) {
+    SentBatch(Destination destination, Flight flight, Consumer<SentBatch> resume) {
         this.destination = destination;
-        this.attempts = attempts;
+        this.flight = flight;
+        this.attempts = flight.attempts();
         this.resume = resume;
         List<ClientRequest> requests = new ArrayList<>(attempts.size());
-        Deadline urgent = attempts.get(0).deadline();
+        long respondedNanos = destination.respondedNanos();
+        Deadline urgent = attempts.get(0).deadline(respondedNanos);
         Deadline limit = attempts.get(0).limit();
         for (Attempt attempt : attempts) {
             requests.add(attempt.request());
-            urgent = urgent.orEarlier(attempt.deadline());
+            urgent = urgent.orEarlier(attempt.deadline(respondedNanos));
             limit = limit.orEarlier(attempt.limit());
         }
         this.request = ClientRequest.batchOf(requests);
-        this.deadline = new AttemptDeadline(destination.caller(), destination.node(), urgent, limit);
+        this.deadline = new AttemptDeadline(
+                destination.caller(),
+                destination.node(),
+                urgent,
+                requests.get(0).mayBeSlow() ? limit : urgent);
     }
 
     Destination destination() {
@@ -73,6 +83,7 @@ final class SentBatch {
 
     /** Sends the batch as an HTTP request on another thread, which passes it to {@code ended} with its response or failure. */
     void sendOverHttp(Consumer<SentBatch> ended) {
+        flight.leaveStream();
         destination.caller().execute(() -> ended.accept(send()));
     }
 
@@ -90,7 +101,36 @@ final class SentBatch {
     SentBatch end(@Nullable NodeResponse response, @Nullable Throwable failure) {
         this.response = response;
         this.failure = failure;
+        this.endedNanos = System.nanoTime();
         return this;
+    }
+
+    long endedNanos() {
+        return endedNanos;
+    }
+
+    void declined() {
+        wasDeclined = true;
+    }
+
+    /** Returns whether a command has reached the state machine, so that the batch took a whole round. */
+    boolean isExecuted() {
+        for (NodeResponse one : response == null ? List.<NodeResponse>of() : response.each()) {
+            if (one.isSuccess()
+                    || one.status() == HttpURLConnection.HTTP_NOT_FOUND
+                    || one.status() == HttpURLConnection.HTTP_PRECON_FAILED) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the link or the node could not take all of the batch. A node runs out of memory at the last commands. */
+    boolean isCongested() {
+        return wasDeclined
+                || response == null
+                || response.each().isEmpty()
+                || response.each().get(response.each().size() - 1).status() >= 500;
     }
 
     /** Adds a task for each command, which gives it its result. */
@@ -114,6 +154,6 @@ final class SentBatch {
     }
 
     void resume() {
-        resume.run();
+        resume.accept(this);
     }
 }

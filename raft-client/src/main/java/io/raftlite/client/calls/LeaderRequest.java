@@ -163,7 +163,7 @@ final class LeaderRequest implements Attempt.Reply {
         begunNanos = System.nanoTime();
         Duration limit = request.attemptTimeout(deadline.left(begunNanos), attemptTimeout);
         Deadline usual = Deadline.in(limit, begunNanos);
-        batches.call(node, new Attempt(request, forwarding, usual, request.mayBeSlow() ? deadline : usual, this));
+        batches.call(node, new Attempt(request, forwarding, usual, deadline, this));
     }
 
     /** Returns whether the leader is silent, and any other node can serve the request. Its own forwarding is faster. */
@@ -185,6 +185,8 @@ final class LeaderRequest implements Attempt.Reply {
                 onResponse(response);
             } else if (failure instanceof HttpFailure reason) {
                 onFailure(reason);
+            } else if (failure instanceof Attempt.Backlog) {
+                onBacklog();
             } else {
                 result.completeExceptionally(failure);
             }
@@ -192,6 +194,13 @@ final class LeaderRequest implements Attempt.Reply {
             // This thread also completes other requests, so an exception must not end it.
             result.completeExceptionally(bug);
         }
+    }
+
+    /** The node works, so another one would not help. The next attempt has the time that is left. */
+    private void onBacklog() {
+        note(Objects.requireNonNull(currentNode), "it responds, but earlier requests of this client took all the time");
+        lastCode = "not-sent";
+        pause();
     }
 
     private void note(URI node, String reason) {
@@ -235,7 +244,8 @@ final class LeaderRequest implements Attempt.Reply {
             } else if (!forwarding) {
                 endpoints.setLeader(response.from());
             }
-            if (endpoints.mayBeOutdated(begunNanos)) {
+            // That request would take the connection from the write that waits for this session.
+            if (endpoints.mayBeOutdated(begunNanos) && !request.opensSession()) {
                 refreshMembers.accept(response.from());
             }
             result.complete(response);

@@ -50,6 +50,7 @@ public record ClientRequest(
     private static final String SUBMIT = "/submit";
 
     private static final String BATCH = "/api/v1/submit-batch";
+    private static final String SESSIONS = "/api/v1/sessions";
     private static final String KEYS = "/api/v1/kv";
     private static final String MACHINE = "/api/v1/machine/";
     private static final String MACHINE_SUBMIT = MACHINE + "submit";
@@ -143,7 +144,11 @@ public record ClientRequest(
 
     /** Opens a session. A repeated request does no harm, because unused sessions expire. */
     public static ClientRequest register() {
-        return new ClientRequest("/api/v1/sessions", Optional.of(RequestContent.of(RequestContent.JSON, "{}")), false);
+        return new ClientRequest(SESSIONS, Optional.of(RequestContent.of(RequestContent.JSON, "{}")), false);
+    }
+
+    public boolean opensSession() {
+        return pathAndQuery.equals(SESSIONS);
     }
 
     /** Returns whether it must not be sent again while its outcome is unknown. */

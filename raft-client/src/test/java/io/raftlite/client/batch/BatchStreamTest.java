@@ -10,6 +10,8 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.StreamFrames;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client's end of a stream. The test plays the node, byte for byte. */
 class BatchStreamTest {
@@ -87,7 +92,7 @@ class BatchStreamTest {
         Deadline deadline = Deadline.in(timeout);
         batches.call(
                 Endpoint.group(url, group),
-                new Attempt(ClientRequest.command(command), true, deadline, deadline, reply));
+                new Attempt(ClientRequest.command(command), false, deadline, deadline, reply));
         return outcome;
     }
 
@@ -111,6 +116,64 @@ class BatchStreamTest {
         out.write(new byte[6]);
     }
 
+    private void succeed(int number) throws IOException {
+        ByteBuffer body = CommandFrames.append(
+                ByteBuffer.allocate(0), new CommandFrames.Done(ByteBuffer.allocate(0), 1, 1, false));
+        ByteBuffer frame = ByteBuffer.allocate(256);
+        new StreamFrames.Response(number, 200, "", "", CommandFrames.CONTENT_TYPE, body.flip()).appendTo(size -> frame);
+        stream.getOutputStream().write(frame.array(), 0, frame.position());
+    }
+
+    /** Sends a command of which only one fits into a batch. */
+    private CompletableFuture<String> sendLarge(String key) {
+        return send("a", "SET " + key + "=" + "v".repeat(150_000), LONG);
+    }
+
+    /** Returns the target of the next batch, after a command for a new group; that is next if nothing else may be sent. */
+    private String nextAfter(String group) throws IOException {
+        var unused = send(group);
+        return read().target;
+    }
+
+    @Test
+    void full_batches_overlap_once_the_link_has_carried_one() throws IOException {
+        var unused = List.of(sendLarge("k"), sendLarge("k"), sendLarge("k"), sendLarge("k"));
+        Request first = read();
+        assertThat(nextAfter("b")).startsWith("/groups/b/");
+
+        succeed(first.number);
+
+        assertThat(List.of(read(), read())).allMatch(batch -> batch.target.startsWith("/groups/a/"));
+        assertThat(nextAfter("c")).startsWith("/groups/c/");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET k, /groups/b/", "get other, /groups/b/", "GET other, /groups/a/"})
+    void a_read_does_not_overtake_a_write_of_its_key(String read, String next) throws IOException {
+        var unused = List.of(sendLarge("first"), sendLarge("k"));
+        succeed(read().number);
+        read();
+
+        unused = List.of(send("a", read, LONG), sendLarge("x"), sendLarge("x"));
+
+        assertThat(nextAfter("b")).startsWith(next);
+    }
+
+    @Test
+    void waiting_behind_batches_that_get_responses_does_not_use_up_an_attempt() {
+        long second = 1_000_000_000;
+        Attempt attempt = new Attempt(
+                ClientRequest.command("GET k"),
+                false,
+                Deadline.in(Duration.ofSeconds(2), 0),
+                Deadline.in(Duration.ofSeconds(10), 0),
+                (response, failure) -> {});
+
+        assertThat(attempt.sendByNanos(-second)).isEqualTo(second);
+        assertThat(attempt.sendByNanos(5 * second)).isEqualTo(6 * second);
+        assertThat(attempt.deadline(9 * second).atNanos()).isEqualTo(10 * second);
+    }
+
     @Test
     void responses_find_their_groups_in_any_order() throws IOException {
         CompletableFuture<String> first = send("a");
@@ -122,7 +185,7 @@ class BatchStreamTest {
         respond(ofA.number, 501);
 
         assertThat(first.join()).isEqualTo("501");
-        assertThat(ofA.target).isEqualTo("/groups/a/api/v1/submit-batch");
+        assertThat(ofA.target).isEqualTo("/groups/a/api/v1/submit-batch?forward=false");
     }
 
     @Test
@@ -130,7 +193,7 @@ class BatchStreamTest {
         CompletableFuture<String> declined = send("a");
 
         respond(read().number, 421);
-        write(accept("POST /groups/a/api/v1/submit-batch "), "HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n");
+        write(accept("POST /groups/a/api/v1/submit-batch?"), "HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n");
 
         assertThat(declined.join()).isEqualTo("403");
         var unused = send("b");

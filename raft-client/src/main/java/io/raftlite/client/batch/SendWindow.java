@@ -1,0 +1,43 @@
+package io.raftlite.client.batch;
+
+import io.raftlite.common.Pacing;
+
+/**
+ * Limits the batches that follow others to one node: in time by {@link Pacing}, and in bytes by a window with slow start. On a slow link, or
+ * at a node that is short of memory, more bytes would only time out or be refused. Guarded by the {@link NodeQueue}.
+ */
+final class SendWindow {
+    /** Less than a node with a heap of 64 MB takes in flight. */
+    private static final int MAX_BYTES = 2 << 20;
+
+    private final Pacing pacing = new Pacing();
+    private long limitBytes = BatchStream.MAX_BYTES;
+    private long inFlightBytes;
+
+    boolean fits(long bytes) {
+        return inFlightBytes + bytes <= limitBytes;
+    }
+
+    long spacingNanos() {
+        return pacing.spacingNanos();
+    }
+
+    /** Counts a batch, and returns the bytes that are in flight with it. */
+    long open(long bytes) {
+        inFlightBytes += bytes;
+        return inFlightBytes;
+    }
+
+    void close(Flight flight, SentBatch batch) {
+        inFlightBytes -= flight.bytes();
+        if (batch.isExecuted()) {
+            pacing.onRound(flight.sentNanos(), batch.endedNanos());
+        }
+        // Twice the bytes may take twice as long, and must still leave half of the timeout.
+        boolean isQuick = batch.endedNanos() - flight.sentNanos()
+                < flight.attempts().get(0).deadline().timeout().toNanos() / 4;
+        limitBytes = isQuick && !batch.isCongested()
+                ? Math.min(MAX_BYTES, Math.max(limitBytes, 2 * flight.provenBytes() + BatchStream.MAX_BYTES / 2))
+                : Math.max(BatchStream.MAX_BYTES, limitBytes / 2);
+    }
+}
