@@ -34,7 +34,10 @@ public final class Destination {
     /** When the node has last executed a batch; long ago at first. */
     private volatile long respondedNanos = System.nanoTime() - Long.MAX_VALUE / 4;
 
-    /** Whether the first waiting command must not follow a batch that is in flight. */
+    /**
+     * Whether a command could not follow a batch in flight. All of those must then end first: with two hot keys, each batch would
+     * otherwise be cut short by the one before it.
+     */
     private boolean isHeld;
 
     /** Whether the {@link NodeQueue} will send the next batch with its next flush. */
@@ -157,7 +160,8 @@ public final class Destination {
                     && !next.incarnation().equals(incarnation);
             boolean fits =
                     bytes + attempt.weightBytes() <= maxBytes && readingWrites <= CommandFrames.MAX_READING_WRITES;
-            if (!batch.isEmpty() && (!fits || isForAnother || !mayFollow(attempt, stream))) {
+            isHeld = !batch.isEmpty() && !mayFollow(attempt, stream);
+            if (!batch.isEmpty() && (!fits || isForAnother || isHeld)) {
                 break;
             }
             bytes += attempt.weightBytes();
@@ -171,7 +175,7 @@ public final class Destination {
 
     void ended(Flight flight, SentBatch batch) {
         inFlight.remove(flight);
-        isHeld = false;
+        isHeld &= !inFlight.isEmpty();
         if (batch.isExecuted()) {
             respondedNanos = batch.endedNanos();
         }
