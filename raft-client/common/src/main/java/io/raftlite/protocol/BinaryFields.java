@@ -65,7 +65,7 @@ public final class BinaryFields {
         out.write(bytes);
     }
 
-    /** @throws IllegalArgumentException if the bytes are not UTF-8 */
+    /** Reads a text, or throws {@link IllegalArgumentException} if the bytes are not UTF-8. */
     public static String readText(ByteBuffer in) {
         int end = readLength(in) + in.position();
         try {
@@ -91,7 +91,7 @@ public final class BinaryFields {
         return length;
     }
 
-    /** @throws IllegalArgumentException if bytes remain */
+    /** Throws {@link IllegalArgumentException} if bytes remain. */
     public static void requireEnd(ByteBuffer in) {
         if (in.hasRemaining()) {
             throw new IllegalArgumentException("there are more bytes after the end of the command");

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * <pre>
  *   u32      length of what follows in this frame
- *   command  u8 twice the ordinal of its {@link Kind}, plus 1 in a session: then u64 session, u64 sequence, u64 seen
+ *   command  u8 the code of its {@link Kind}, plus 1 in a session: then u64 session, u64 sequence, u64 seen
  *            the command's bytes
  *   result   u8 0, or 1 for a repeated command with its first result: then u64 index, u64 term, the result's bytes
  *            u8 2: then the document of a problem
@@ -40,11 +40,17 @@ public final class CommandFrames {
     /** What the bytes of a frame are. A node before release 1.7 refuses all but the first kind as {@code malformed}. */
     public enum Kind {
         /** A command or query of any state machine; for the store, a text. */
-        PLAIN,
+        PLAIN(0),
         /** A {@link StoreTransaction}, whose result is a {@link StoreTransactionResult}. */
-        TRANSACTION,
+        TRANSACTION(2),
         /** A key of the store, whose result is the bytes of its value. */
-        KEY
+        KEY(4);
+
+        private final byte code;
+
+        Kind(int code) {
+            this.code = (byte) code;
+        }
     }
 
     /** A command or a query, and its position if it is in a session. */
@@ -74,7 +80,7 @@ public final class CommandFrames {
         byte[] frame = new byte[HEAD_BYTES + command.remaining()];
         ByteBuffer.wrap(frame)
                 .putInt(frame.length - Integer.BYTES)
-                .put((byte) (2 * kind.ordinal()))
+                .put(kind.code)
                 .put(command.duplicate());
         return frame;
     }
