@@ -67,6 +67,11 @@ public interface CallContext {
     /** Returns why calls fail once this node is stopping. */
     RaftException stopped();
 
+    /** Identifies the calling thread, whose commands keep their order. */
+    default long threadId() {
+        return Thread.currentThread().getId();
+    }
+
     long nanoTime();
 
     void later(Duration pause, Runnable task);

@@ -2,9 +2,8 @@ package io.raftlite.node.calls;
 
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
-import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status;
-import io.raftlite.protocol.SessionWindow;
+import io.raftlite.common.Pacing;
 import io.raftlite.replica.Applied;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,43 +20,18 @@ import org.jspecify.annotations.Nullable;
  * Sends calls to the leader, wherever it is, and retries each one until it has a result or times out.
  *
  * <p>While this node leads and nothing waits, a call is executed at once. Otherwise calls wait in order: for a leader, for a
- * session to number them, or for the previous request to another node. A call that is retried returns to its position. So an
- * ordered queue, which has one request in flight, keeps the order of its calls as long as the leader stays. Every queue
+ * session to number them, or for the {@link RequestWindow}. A call that is retried returns to its position. So an
+ * ordered queue keeps the order of each thread's calls as long as the leader stays. Every queue
  * keeps the order of the calls in one batch. Thread-safe.
  */
 final class CallQueue implements AutoCloseable {
     static final int MAX_WAITING = 4_096;
 
-    private static final int MAX_BYTES = 1 << 20;
     private static final Duration BACKOFF = Duration.ofMillis(50);
-    /** A session that was used within this time has not expired, unless 10,000 others were used since. */
-    private static final long IDLE_SESSION_NANOS = Duration.ofSeconds(10).toNanos();
     /** Calls whose deadlines are this close together expire in one run of the timer. */
     private static final long TIMER_GRANULARITY_NANOS = 1_000_000;
     /** The most steps that a caller's thread runs for the queue before a background thread takes over. */
     private static final int MAX_STEPS = 4;
-
-    /**
-     * The limits of a queue.
-     *
-     * @param maxInFlight the maximum number of requests to another node at a time
-     * @param maxCalls the maximum number of calls in a request
-     * @param capacityFactor multiplies the number of the calls that may wait
-     * @param isAnywhere whether any node that knows a leader can execute the calls
-     */
-    record Kind(int maxInFlight, int maxCalls, int capacityFactor, boolean isAnywhere) {
-        static final Kind ORDERED = new Kind(1, CallReader.MAX_CALLS, 1, false);
-        /** For the commands of many clients. With one request at a time, each would wait for the results of others. */
-        static final Kind SHARED = new Kind(4, CallReader.MAX_CALLS, 4, false);
-        /** For calls that may take long: each has its own request and delays no other. */
-        static final Kind UNBATCHED = new Kind(16, 1, 1, false);
-
-        static final Kind READS = new Kind(0, 0, 1, true);
-
-        private boolean isLocal(Status status) {
-            return isAnywhere ? !status.leader().isNone() : status.isLeader();
-        }
-    }
 
     /**
      * The timeout of a call.
@@ -70,7 +44,7 @@ final class CallQueue implements AutoCloseable {
     /** Who led when an attempt began, and whether the attempt was made at this node. */
     private record Attempt(NodeId leader, boolean isLocal) {}
 
-    private final Kind kind;
+    private final QueueKind kind;
     private final CallContext context;
     private final Timeout timeout;
     private final FutureCompleter completer;
@@ -79,16 +53,11 @@ final class CallQueue implements AutoCloseable {
     // All of these are guarded by this object. Nothing is sent, and no future is completed, while the lock is held.
     private final Set<PendingCall> open = new LinkedHashSet<>();
     private final TreeMap<Long, PendingCall> waiting = new TreeMap<>();
+    private final QueueSession session;
+    private final RequestWindow window;
     private long last;
-    private @Nullable SessionWindow session;
-    /** When a response last showed that the cluster knows the session. */
-    private long sessionConfirmedNanos;
-    /** The command in flight that finds out whether an idle session has expired. */
-    private @Nullable PendingCall probe;
-
     private @Nullable NodeId failed;
-    private int inFlight;
-    private boolean isOpening;
+    private boolean isPacing;
     private boolean isExecutingLocally;
     private boolean isAwaitingLeader;
     /** Lets most calls skip the start of the timer; written under the lock. */
@@ -105,7 +74,7 @@ final class CallQueue implements AutoCloseable {
      * @param register opens a session
      */
     CallQueue(
-            Kind kind,
+            QueueKind kind,
             CallContext context,
             Timeout timeout,
             FutureCompleter completer,
@@ -115,6 +84,8 @@ final class CallQueue implements AutoCloseable {
         this.timeout = timeout;
         this.completer = completer;
         this.register = register;
+        this.session = new QueueSession(context);
+        this.window = new RequestWindow(kind);
     }
 
     /** @param isOnce whether this queue numbers the command, so that it is applied once */
@@ -132,7 +103,7 @@ final class CallQueue implements AutoCloseable {
                     && !isExecutingLocally
                     && kind.isLocal(status)
                     && !awaitsTransfer(pending, status)
-                    && isReady(pending);
+                    && session.isReady(pending);
             if (!isDirect) {
                 enqueue(pending);
             }
@@ -186,8 +157,8 @@ final class CallQueue implements AutoCloseable {
     }
 
     private PendingCall open(Call call, boolean isOnce, long after, CompletableFuture<Applied> result) {
-        PendingCall pending =
-                new PendingCall(++last, call, isOnce, after, context.nanoTime() + timeout.limit.toNanos(), result);
+        PendingCall pending = new PendingCall(
+                ++last, context.threadId(), call, isOnce, after, context.nanoTime() + timeout.limit.toNanos(), result);
         open.add(pending);
         return pending;
     }
@@ -201,7 +172,7 @@ final class CallQueue implements AutoCloseable {
             // A client needs the rest of its timeout to ask the other nodes.
             return Optional.of(new RaftException.NotLeader(NodeId.NONE));
         }
-        if (waiting.size() >= kind.capacityFactor * MAX_WAITING) {
+        if (waiting.size() >= kind.capacityFactor() * MAX_WAITING) {
             return Optional.of(new RaftException.Overloaded(
                     open.size() + " calls of this node are waiting for results already; nothing was done"));
         }
@@ -227,7 +198,7 @@ final class CallQueue implements AutoCloseable {
         open.remove(pending);
         context.release(pending.call().sizeBytes());
         pending.end();
-        probe = pending == probe ? null : probe;
+        session.onEnd(pending);
         return hasWaiting && dequeue(pending);
     }
 
@@ -237,31 +208,6 @@ final class CallQueue implements AutoCloseable {
      */
     private static boolean awaitsTransfer(PendingCall pending, Status status) {
         return pending.call() instanceof Call.Submit && !status.transferTarget().isNone();
-    }
-
-    /**
-     * Returns whether a call can be sent now; gives a command of this node its number.
-     *
-     * <p>The first command of an idle session goes alone. If the session has expired, that command is retried in a new one,
-     * and a later command with an idempotency key would have been applied before it.
-     */
-    private boolean isReady(PendingCall pending) {
-        SessionWindow current = session;
-        if (probe != null) {
-            return false;
-        }
-        if (pending.needsNumber()) {
-            if (current == null || !current.hasCapacity()) {
-                return false;
-            }
-            pending.number(current);
-        }
-        if (current != null
-                && pending.session() == current
-                && context.nanoTime() - sessionConfirmedNanos > IDLE_SESSION_NANOS) {
-            probe = pending;
-        }
-        return true;
     }
 
     /** Sends or executes the waiting calls that are ready. */
@@ -291,22 +237,35 @@ final class CallQueue implements AutoCloseable {
                     : () -> awaitOtherLeader(avoided, BACKOFF);
         }
         boolean isLocal = kind.isLocal(status);
-        boolean overtakes = !isLocal && inFlight > 0;
-        if ((!isLocal && inFlight >= kind.maxInFlight)
-                || (overtakes && !waiting.firstEntry().getValue().mayOvertake(List.of()))) {
+        boolean overtakes = !isLocal && !window.isEmpty();
+        if (overtakes && !waiting.firstEntry().getValue().mayOvertake(List.of())) {
             return null;
         }
-        List<PendingCall> batch = take(isLocal ? CallReader.MAX_CALLS : kind.maxCalls, overtakes);
-        if (!batch.isEmpty()) {
-            isExecutingLocally = isLocal;
-            inFlight += isLocal ? 0 : 1;
-            return isLocal ? () -> executeLocally(batch) : () -> send(leader, batch);
+        long waitNanos = overtakes ? window.waitNanos(waiting.values(), context.nanoTime()) : 0;
+        if (waitNanos > 0) {
+            if (isPacing || waitNanos == Pacing.NEVER) {
+                return null;
+            }
+            isPacing = true;
+            return () -> context.later(Duration.ofNanos(waitNanos), this::endPacing);
         }
-        if (session != null || isOpening) {
-            return null;
+        List<PendingCall> batch = take(isLocal ? CallReader.MAX_CALLS : kind.maxCalls(), overtakes);
+        if (batch.isEmpty()) {
+            return session.beginOpening() ? this::openSession : null;
         }
-        isOpening = true;
-        return this::openSession;
+        if (isLocal) {
+            isExecutingLocally = true;
+            return () -> executeLocally(batch);
+        }
+        RequestWindow.Request request = window.begin(batch, context.nanoTime());
+        return () -> send(leader, request);
+    }
+
+    private void endPacing() {
+        synchronized (this) {
+            isPacing = false;
+        }
+        resume();
     }
 
     private List<PendingCall> take(int maxCalls, boolean overtakes) {
@@ -315,9 +274,9 @@ final class CallQueue implements AutoCloseable {
         while (!waiting.isEmpty() && batch.size() < maxCalls) {
             PendingCall first = waiting.firstEntry().getValue();
             bytes += first.call().sizeBytes();
-            if ((!batch.isEmpty() && bytes > MAX_BYTES)
+            if ((!batch.isEmpty() && bytes > RequestWindow.MAX_BYTES)
                     || (overtakes && !first.mayOvertake(batch))
-                    || !isReady(first)) {
+                    || !session.isReady(first)) {
                 break;
             }
             dequeue(first);
@@ -352,7 +311,8 @@ final class CallQueue implements AutoCloseable {
         });
     }
 
-    private void send(NodeId leader, List<PendingCall> batch) {
+    private void send(NodeId leader, RequestWindow.Request request) {
+        List<PendingCall> batch = request.calls();
         List<Call> calls = batch.stream().map(PendingCall::call).toList();
         Attempt attempt = new Attempt(leader, false);
         var unused = context.send(leader, calls).thenAccept(results -> {
@@ -363,8 +323,11 @@ final class CallQueue implements AutoCloseable {
                         .handle((applied, failure) -> ended(pending, applied, failure, attempt))
                         .join());
             }
+            boolean isReplicated = results.stream()
+                    .anyMatch(result ->
+                            !result.isCompletedExceptionally() && !result.join().replayed());
             synchronized (this) {
-                inFlight--;
+                window.end(request, isReplicated, context.nanoTime());
             }
             resume();
             completions.forEach(Runnable::run);
@@ -379,15 +342,11 @@ final class CallQueue implements AutoCloseable {
             if (pending.isOver()) {
                 return () -> {};
             }
-            probe = pending == probe ? null : probe;
-            if (applied != null && session != null && pending.session() == session) {
-                sessionConfirmedNanos = context.nanoTime();
-            }
-            if (applied == null) {
+            if (applied != null) {
+                session.onApplied(pending);
+            } else {
                 RaftException cause = Calls.reason(failure == null ? new IllegalStateException() : failure);
-                if (isExpired(cause) && pending.session() == session) {
-                    session = null;
-                }
+                session.onFailure(pending, cause);
                 reason = pending.failed(cause, attempt.isLocal).orElse(null);
                 if (reason == null && !timeout.isTotal()) {
                     long now = context.nanoTime();
@@ -408,20 +367,14 @@ final class CallQueue implements AutoCloseable {
         return () -> completer.complete(pending.result(), applied, finalReason);
     }
 
-    private static boolean isExpired(RaftException reason) {
-        return reason instanceof Rejected rejected && rejected.reason() == Rejected.Reason.SESSION_EXPIRED;
-    }
-
     private void openSession() {
         var unused = register.get().whenComplete((opened, failure) -> {
             RaftException reason = opened == null && failure != null ? Calls.reason(failure) : null;
             List<PendingCall> refused = List.of();
             synchronized (this) {
-                isOpening = false;
-                if (opened != null) {
-                    session = new SessionWindow(opened.index(), 0);
-                    sessionConfirmedNanos = context.nanoTime();
-                } else if (!(reason instanceof RaftException.NotLeader)
+                session.endOpening(opened);
+                if (opened == null
+                        && !(reason instanceof RaftException.NotLeader)
                         && !(reason instanceof RaftException.OutcomeUnknown)) {
                     refused = waiting.values().stream()
                             .filter(PendingCall::needsNumber)

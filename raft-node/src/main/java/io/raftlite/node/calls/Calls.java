@@ -48,22 +48,18 @@ public final class Calls implements AutoCloseable {
     private final SessionOwners owners = new SessionOwners(this::owner);
 
     private Calls(
-            CallContext context,
-            CallQueue.Kind kind,
-            CallQueue.Timeout timeout,
-            FutureCompleter completer,
-            long keyOwner) {
+            CallContext context, QueueKind kind, CallQueue.Timeout timeout, FutureCompleter completer, long keyOwner) {
         this.context = context;
         this.keyOwner = keyOwner;
         this.isLocalOnly = timeout.limit().isZero();
         this.completer = completer;
         registrations = new CallQueue(
-                CallQueue.Kind.UNBATCHED, context, timeout, new FutureCompleter(Runnable::run), Calls::noSession);
-        others = new CallQueue(CallQueue.Kind.UNBATCHED, context, timeout, completer, Calls::noSession);
-        reads = new CallQueue(CallQueue.Kind.READS, context, timeout, completer, Calls::noSession);
+                QueueKind.UNBATCHED, context, timeout, new FutureCompleter(Runnable::run), Calls::noSession);
+        others = new CallQueue(QueueKind.UNBATCHED, context, timeout, completer, Calls::noSession);
+        reads = new CallQueue(QueueKind.READS, context, timeout, completer, Calls::noSession);
         Supplier<CompletableFuture<Applied>> register =
                 () -> registrations.call(new Call.Register(SessionOwners.PROGRAM), false);
-        commands = new CallQueue[kind.equals(CallQueue.Kind.ORDERED) ? QUEUES : 1];
+        commands = new CallQueue[kind.equals(QueueKind.ORDERED) ? QUEUES : 1];
         Arrays.setAll(commands, unused -> new CallQueue(kind, context, timeout, completer, register));
     }
 
@@ -77,7 +73,7 @@ public final class Calls implements AutoCloseable {
      */
     public static Calls ofProgram(CallContext context, Duration limit, FutureCompleter completer, boolean hasClients) {
         long keyOwner = hasClients ? SessionOwners.PROGRAM : SessionOwners.ANYBODY;
-        return new Calls(context, CallQueue.Kind.ORDERED, new CallQueue.Timeout(limit, true), completer, keyOwner);
+        return new Calls(context, QueueKind.ORDERED, new CallQueue.Timeout(limit, true), completer, keyOwner);
     }
 
     /**
@@ -88,7 +84,7 @@ public final class Calls implements AutoCloseable {
     public static Calls ofRequests(CallContext context, Duration limit) {
         return new Calls(
                 context,
-                CallQueue.Kind.SHARED,
+                QueueKind.SHARED,
                 new CallQueue.Timeout(limit, false),
                 new FutureCompleter(Runnable::run),
                 SessionOwners.ANYBODY);
@@ -119,7 +115,7 @@ public final class Calls implements AutoCloseable {
     }
 
     private CallQueue queue() {
-        return commands[(int) (Thread.currentThread().getId() % commands.length)];
+        return commands[(int) (context.threadId() % commands.length)];
     }
 
     /** Submits a command that is applied once. */

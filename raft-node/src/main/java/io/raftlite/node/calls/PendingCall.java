@@ -23,6 +23,7 @@ final class PendingCall {
     static final long AFTER_ALL = -1;
 
     private final long position;
+    private final long threadId;
     private final boolean isOnce;
     private final long after;
     private long deadlineNanos;
@@ -43,17 +44,23 @@ final class PendingCall {
      */
     PendingCall(
             long position,
+            long threadId,
             Call call,
             boolean isOnce,
             long after,
             long deadlineNanos,
             CompletableFuture<Applied> result) {
         this.position = position;
+        this.threadId = threadId;
         this.call = call;
         this.isOnce = isOnce;
         this.after = after;
         this.deadlineNanos = deadlineNanos;
         this.result = result;
+    }
+
+    long threadId() {
+        return threadId;
     }
 
     long position() {

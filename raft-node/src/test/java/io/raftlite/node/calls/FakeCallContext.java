@@ -57,6 +57,8 @@ public final class FakeCallContext implements CallContext {
     private NodeId transferTarget = NodeId.NONE;
     private long now;
 
+    long threadId;
+
     /** The memory that is left for open calls. */
     long freeBytes = Long.MAX_VALUE;
 
@@ -219,5 +221,10 @@ public final class FakeCallContext implements CallContext {
     @Override
     public void later(Duration pause, Runnable task) {
         tasks.add(new Task(now + pause.toNanos(), task));
+    }
+
+    @Override
+    public long threadId() {
+        return threadId;
     }
 }
