@@ -41,7 +41,7 @@ public final class OutboundChannel {
         boolean takesOver(Failure failure, List<Message> unsent);
 
         /** Called when the peer has accepted a channel. */
-        void stopFallback();
+        void onAccepted();
     }
 
     private enum State {
@@ -309,7 +309,7 @@ public final class OutboundChannel {
             receiver = new Receiver(headers);
             since = startedNanos;
         }
-        fallback.stopFallback();
+        fallback.onAccepted();
         peer.accepted(headers, since);
         synchronized (link) {
             if (number == channelId) {

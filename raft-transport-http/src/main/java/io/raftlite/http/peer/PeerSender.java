@@ -77,6 +77,9 @@ public final class PeerSender implements OutboundChannel.Fallback {
             jsonSender.send(request);
         } else {
             (request instanceof Message.AppendRequest ? bulk : control).send(request);
+            if (request instanceof Message.VoteRequest) {
+                prepareToLead();
+            }
         }
     }
 
@@ -112,9 +115,24 @@ public final class PeerSender implements OutboundChannel.Fallback {
         return json != null && !settings.isJsonOnly();
     }
 
-    /** Ends the JSON requests. */
     @Override
-    public synchronized void stopFallback() {
+    public void onAccepted() {
+        stopFallback();
+        // A thousand groups must not each keep an unused channel. They open theirs when they campaign.
+        if (settings.mayFallBack()) {
+            prepareToLead();
+        }
+    }
+
+    /** Opens the channel for appends, which would otherwise add up to three round trips to a failover. */
+    private void prepareToLead() {
+        if (!bulk.isAccepted()) {
+            bulk.probe();
+        }
+    }
+
+    /** Ends the JSON requests. */
+    private synchronized void stopFallback() {
         JsonSender jsonSender = json;
         if (jsonSender != null) {
             json = null;
