@@ -116,6 +116,8 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
     /** A query that the state machine accepts. */
     private final ByteBuffer nothing;
 
+    private long threadId;
+
     public SimulatedEngine(SimulatedHost host, Parts parts, ByteBuffer nothing, Monitor monitor) {
         this.monitor = monitor;
         this.nothing = nothing;
@@ -178,6 +180,21 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
     /** Returns the calls of the program in which the node runs. */
     public Calls program() {
         return program;
+    }
+
+    /** Submits a command as one of the program's threads. They all share a queue, which is the hard case. */
+    public CompletableFuture<Applied> submitFrom(int thread, ByteBuffer command) {
+        threadId = 64L * thread;
+        try {
+            return program.submit(command);
+        } finally {
+            threadId = 0;
+        }
+    }
+
+    @Override
+    public long threadId() {
+        return threadId;
     }
 
     /** Returns the calls of HTTP requests. */

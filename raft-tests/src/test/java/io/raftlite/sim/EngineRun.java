@@ -108,6 +108,10 @@ final class EngineRun {
             }
             clients.add(workload);
         }
+        Lots threads = new Lots(plan.seed(), "threads");
+        if (threads.happens(0.5)) {
+            new ProgramThreads(world, threads).start();
+        }
         new EngineNemesis(world, plan).start();
     }
 

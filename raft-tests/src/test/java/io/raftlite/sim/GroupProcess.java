@@ -168,6 +168,13 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
         call("a client reads from ", result, calls -> calls.read(query, consistency, minIndex));
     }
 
+    /** Makes a call that chooses its own way into the engine. */
+    CompletableFuture<Applied> call(Function<SimulatedEngine, CompletableFuture<Applied>> call) {
+        CompletableFuture<Applied> result = new CompletableFuture<>();
+        call("the program calls ", result, anyCalls -> call.apply(engine));
+        return result;
+    }
+
     /** Makes a call as the program of the node does, or as an HTTP request. */
     private void call(
             String description, CompletableFuture<Applied> result, Function<Calls, CompletableFuture<Applied>> call) {

@@ -71,7 +71,7 @@ class SlowLinkTest {
             return world.network().link(LEADER, SLOW).narrowBytes() / missingBytes;
         }
 
-        private static EngineSettings settings(int groups) {
+        static EngineSettings settings(int groups) {
             MemoryVolume.Sizes sizes = new MemoryVolume.Sizes(1 << 20, 1 << 20, 1 << 20, Duration.ofSeconds(1));
             return new EngineSettings(
                     3,
@@ -86,7 +86,7 @@ class SlowLinkTest {
                     0);
         }
 
-        private static void elect(Simulation group) {
+        static void elect(Simulation group) {
             group.awaitCalm();
             SimServer leader = group.awaitLeader();
             if (!leader.id().equals(LEADER)) {
