@@ -3,6 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.common.TransferWindow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,12 +25,20 @@ final class ImportWriter implements ImportRun.Target {
     /** A transaction has 1,000 parts, and a key takes two. */
     private static final int MAX_BATCH_KEYS = 500;
 
-    /** Keeps all requests in flight within what a node with a small heap accepts. A larger entry is a batch of its own. */
+    /** A larger entry is a batch of its own. */
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
-    private static final int MAX_IN_FLIGHT = 4;
+    /** What a node with a small heap accepts. */
+    private static final int MAX_IN_FLIGHT_BYTES = 2 << 20;
 
-    private record Batch(List<ImportEntry> entries, CompletableFuture<TransactionResult> result) {}
+    private static final int USUAL_IN_FLIGHT = 4;
+    private static final int MAX_IN_FLIGHT = 16;
+
+    private record Batch(
+            List<ImportEntry> entries,
+            int sizeBytes,
+            CompletableFuture<TransactionResult> result,
+            CompletableFuture<Long> roundNanos) {}
 
     private final RaftClient client;
     private final ImportTally tally;
@@ -37,6 +46,7 @@ final class ImportWriter implements ImportRun.Target {
     private final Deque<Batch> inFlight = new ArrayDeque<>();
     private final Set<String> unfinishedKeys = new HashSet<>();
     private final List<ImportEntry> next = new ArrayList<>();
+    private final TransferWindow window = new TransferWindow(USUAL_IN_FLIGHT, MAX_IN_FLIGHT);
     private int nextBytes;
     private boolean hasWritten;
 
@@ -86,12 +96,20 @@ final class ImportWriter implements ImportRun.Target {
         if (next.isEmpty()) {
             return;
         }
-        if (inFlight.size() == MAX_IN_FLIGHT) {
+        while (!inFlight.isEmpty() && !hasRoomForNext()) {
             complete(inFlight.remove());
         }
-        inFlight.add(new Batch(List.copyOf(next), send(next, List.of())));
+        long sentNanos = System.nanoTime();
+        CompletableFuture<TransactionResult> result = send(next, List.of());
+        inFlight.add(new Batch(
+                List.copyOf(next), nextBytes, result, result.thenApply(done -> System.nanoTime() - sentNanos)));
         next.clear();
         nextBytes = 0;
+    }
+
+    private boolean hasRoomForNext() {
+        return inFlight.size() < window.size()
+                && inFlight.stream().mapToInt(Batch::sizeBytes).sum() + nextBytes <= MAX_IN_FLIGHT_BYTES;
     }
 
     private CompletableFuture<TransactionResult> send(Collection<ImportEntry> absent, List<ImportEntry> present) {
@@ -115,6 +133,7 @@ final class ImportWriter implements ImportRun.Target {
         batch.entries.forEach(entry -> absent.put(entry.key(), entry));
         List<ImportEntry> present = new ArrayList<>();
         TransactionResult result = await(batch.result);
+        window.onRound(batch.roundNanos.join());
         while (!result.isDone()) {
             for (KeyState failed : result.failed()) {
                 // A response leaves the values out if they have more than 1 MiB together.

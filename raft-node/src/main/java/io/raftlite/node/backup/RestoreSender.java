@@ -2,6 +2,7 @@ package io.raftlite.node.backup;
 
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
+import io.raftlite.common.TransferWindow;
 import io.raftlite.node.backup.RestorableMachine.Completion;
 import io.raftlite.node.backup.RestoreProtocol.Outcome;
 import io.raftlite.replica.Applied;
@@ -19,14 +20,21 @@ import java.util.function.LongFunction;
 /** Sends one backup to a {@link RestorableMachine}, chunk by chunk; blocks. */
 final class RestoreSender {
     /** Several chunks share an fsync and a round trip. Together they take half of what a lane of calls always accepts. */
-    private static final int MAX_IN_FLIGHT = 8;
+    private static final int USUAL_IN_FLIGHT = 8;
 
-    private record Chunk(ByteBuffer command, CompletableFuture<Applied> result) {}
+    /** Fills the leader's window of appends. */
+    private static final int MAX_IN_FLIGHT = 16;
+
+    /** With a smaller heap, more than the usual chunks would leave too little memory for the calls of others. */
+    private static final long LARGE_HEAP_BYTES = 200 << 20;
+
+    private record Chunk(ByteBuffer command, CompletableFuture<Applied> result, CompletableFuture<Long> roundNanos) {}
 
     private final RestoreSubmitter log;
     private final LongFunction<Optional<Completion>> completion;
     private final Deque<Chunk> inFlight = new ArrayDeque<>();
-    private int window = MAX_IN_FLIGHT;
+    private final TransferWindow window = new TransferWindow(
+            USUAL_IN_FLIGHT, Runtime.getRuntime().maxMemory() < LARGE_HEAP_BYTES ? USUAL_IN_FLIGHT : MAX_IN_FLIGHT);
 
     /** @param completion waits until this member has applied the last command of a restore; empty if it gives up */
     RestoreSender(RestoreSubmitter log, LongFunction<Optional<Completion>> completion) {
@@ -53,9 +61,11 @@ final class RestoreSender {
                 chunk.length > 0;
                 chunk = content.readNBytes(RestoreProtocol.CHUNK_BYTES)) {
             ByteBuffer command = RestoreProtocol.chunk(restore, position, chunk, false);
-            inFlight.add(new Chunk(command, log.submit(command.duplicate())));
+            long sentNanos = System.nanoTime();
+            CompletableFuture<Applied> result = log.submit(command.duplicate());
+            inFlight.add(new Chunk(command, result, result.thenApply(applied -> System.nanoTime() - sentNanos)));
             position += chunk.length;
-            awaitAllBut(window - 1);
+            awaitAllBut(window.size() - 1);
         }
         awaitAllBut(0);
         // The last chunk is empty, because it is sent again after each timeout while the machine reads the backup.
@@ -65,7 +75,7 @@ final class RestoreSender {
     private void awaitAllBut(int count) throws IOException {
         while (inFlight.size() > count) {
             if (isAccepted(inFlight.element().result)) {
-                inFlight.remove();
+                window.onRound(inFlight.remove().roundNanos.join());
             } else {
                 sendAgain();
             }
@@ -83,7 +93,7 @@ final class RestoreSender {
                 rejected.add(chunk);
             }
         }
-        window = Math.max(1, window / 2);
+        window.onRefusal();
         for (Chunk chunk : rejected) {
             if (outcome(log.prepare(chunk.command)) == Outcome.OBSOLETE) {
                 throw obsolete();
