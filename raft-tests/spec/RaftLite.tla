@@ -156,11 +156,10 @@ Issue(s) ==
 (* Roles: what dies with a role is set back when it ends.                  *)
 
 NoPeers == [p \in {} |-> 0]
-NoAsked == [reads |-> {}, first |-> 0, last |-> 0]
 
 InRole(me, role, leader) ==
     [me EXCEPT !.role = role, !.leader = leader, !.granted = {}, !.votes = {}, !.verified = 0, !.peers = NoPeers,
-               !.noop = 0, !.sequence = 0, !.reads = {}, !.asked = NoAsked]
+               !.noop = 0, !.sequence = 0, !.reads = {}, !.asked = {}]
 
 \* Server.becomeFollower in a higher term: the vote is free, and what was held back is dropped.
 InTerm(me, t, role, leader, vote) ==
@@ -242,7 +241,7 @@ StepDown(s) ==
 \* The connection to the leader ended, or nobody may stand in for it yet.
 ForgetLeader(s) ==
     /\ server[s].role = "follower" /\ server[s].leader /= None
-    /\ Becomes(s, [server[s] EXCEPT !.leader = None, !.reads = {}, !.asked = NoAsked])
+    /\ Becomes(s, [server[s] EXCEPT !.leader = None, !.reads = {}, !.asked = {}])
 
 -----------------------------------------------------------------------------
 (* The term gate: TermFilter. A higher term is adopted first, then the     *)
@@ -588,39 +587,42 @@ BeginRound(s) ==
     IN  /\ me.role = "leader" /\ gathered /= {}
         /\ Confirms(s, begun)
 
-\* A follower asks for all the reads that have gathered; one question at a time, which may be repeated.
+\* A follower asks for all the reads that have gathered. Requests overlap: the round of a read is the nonce of its first.
 AskReadIndex(s, nonce) ==
     LET me == server[s]
-        repeats == me.asked.reads /= {}
+        gathered == {[r EXCEPT !.round = nonce] : r \in me.reads}
     IN  /\ me.role = "follower" /\ me.leader /= None
         /\ nonce > me.nonce
         /\ Sends(s, [me EXCEPT
                         !.nonce = nonce,
-                        !.reads = IF repeats THEN @ ELSE {},
-                        !.asked = IF repeats THEN [@ EXCEPT !.last = nonce]
-                                  ELSE [reads |-> me.reads, first |-> nonce, last |-> nonce]],
+                        !.reads = {},
+                        !.asked = @ \cup gathered],
                  {[kind |-> "ReadIndexRequest", from |-> s, to |-> me.leader, term |-> me.term,
                    nonce |-> nonce]}, {})
 
+\* ReadConfirmation.request: no round is needed if the follower, in this term, and the leader are a quorum. The code also
+\* checks the disk of the follower, which is not told here, so a round stays possible.
 \* A later question of the same follower takes the place of one that has no round yet.
 OnReadIndexRequest(s, m) ==
     LET me == server[s]
         kept == {r \in me.reads : ~(r.for = m.from /\ r.round = 0)}
+        read == [id |-> m.nonce, for |-> m.from, round |-> 0, index |-> Max(me.commit, me.noop), floor |-> 0]
     IN  /\ m.kind = "ReadIndexRequest" /\ m.term <= me.term
         /\ IF me.role = "leader"
-           THEN Becomes(s, [me EXCEPT !.reads = kept \cup
-                    {[id |-> m.nonce, for |-> m.from, round |-> 0, index |-> Max(me.commit, me.noop),
-                      floor |-> 0]}])
+           THEN \/ /\ m.term = me.term /\ IsHeldBy(Config(s, me), {s, m.from})
+                   /\ Sends(s, me, {ReadIndexResponse(s, me, read)}, {})
+                \/ Becomes(s, [me EXCEPT !.reads = kept \cup {read}])
            ELSE Sends(s, me, {[kind |-> "ReadIndexResponse", from |-> s, to |-> m.from, term |-> me.term,
                                nonce |-> m.nonce, success |-> FALSE, index |-> 0, commit |-> 0]}, {})
 
+\* A response serves only the reads that came before its request.
 OnReadIndexResponse(s, m) ==
     LET me == server[s]
-        done == {[id |-> r.id, index |-> m.index, floor |-> r.floor] : r \in me.asked.reads}
-        answered == [me EXCEPT !.asked = NoAsked]
+        covered == {r \in me.asked : r.round <= m.nonce}
+        done == {[id |-> r.id, index |-> m.index, floor |-> r.floor] : r \in covered}
+        answered == [me EXCEPT !.asked = @ \ covered]
     IN  /\ m.kind = "ReadIndexResponse" /\ m.term = me.term
-        /\ me.role = "follower" /\ me.asked.reads /= {}
-        /\ m.nonce \in me.asked.first..me.asked.last
+        /\ me.role = "follower" /\ covered /= {}
         /\ Becomes(s, IF m.success
                       THEN CommitTo([answered EXCEPT !.served = @ \cup done], Min(m.commit, me.verified))
                       ELSE answered)
@@ -634,7 +636,7 @@ Fresh(disk, base) ==
     [role |-> "follower", leader |-> None, term |-> disk.term, vote |-> disk.vote, log |-> disk.log,
      base |-> base, commit |-> Max(base, Min(disk.hint, Len(disk.log))), applied |-> base,
      durable |-> Len(disk.log), verified |-> 0, granted |-> {}, votes |-> {}, writes |-> <<>>, fence |-> 0,
-     held |-> {}, writing |-> 0, peers |-> NoPeers, noop |-> 0, sequence |-> 0, reads |-> {}, asked |-> NoAsked,
+     held |-> {}, writing |-> 0, peers |-> NoPeers, noop |-> 0, sequence |-> 0, reads |-> {}, asked |-> {},
      served |-> {}, nonce |-> 0, disk |-> disk]
 
 Crash(s, k) ==
@@ -738,6 +740,8 @@ Steps ==
     \/ \E s \in Server : /\ Uses("reads", MaxReads)
                          /\ Read(s, used.reads) \/ AskReadIndex(s, server[s].nonce + 1)
                          /\ UNCHANGED elected
+    \* Only a repetition counts as a further read.
+    \/ \E s \in Server : server[s].reads /= {} /\ AskReadIndex(s, server[s].nonce + 1) /\ UNCHANGED <<elected, used>>
 
 Next == Steps /\ Records
 

@@ -102,7 +102,7 @@ final class Follower extends Role {
 
     @Override
     long deadlineNanos() {
-        return deadlineNanos;
+        return Math.min(deadlineNanos, reads.deadlineNanos());
     }
 
     @Override

@@ -36,6 +36,7 @@ final class Leader extends Role {
     private final ProposalWindow proposals;
     private final JumpCoordinator jumps;
     private final StallHandover handover;
+    private final CommitNotice notice;
 
     /** The index of the first entry of this term that stays in the log; a repetition of a {@link Jump} does not. */
     private final long noOpIndex;
@@ -62,6 +63,7 @@ final class Leader extends Role {
     Leader(Server server) {
         super(server);
         this.reads = new ReadQueue();
+        this.notice = new CommitNotice(server);
         this.sinceNanos = server.now();
         this.sinceTimeMillis = server.logClock().lastContactMillis();
         Jump jump = server.jump();
@@ -79,6 +81,7 @@ final class Leader extends Role {
         super(server);
         this.transfer = other.transfer.copy(server);
         this.reads = other.reads.copy();
+        this.notice = other.notice.copy(server);
         this.proposals = other.proposals.copy(server);
         this.replication = other.replication.copy(server, reads);
         this.jumps = other.jumps.copy(server, replication);
@@ -119,7 +122,8 @@ final class Leader extends Role {
         hash.add(Math.max(0, latestHeartbeatNanos - heartbeatDeadlineNanos));
         proposals.hash(hash);
         replication.hash(hash, now);
-        reads.hash(hash);
+        reads.hash(hash, now, server.heartbeatNanos());
+        notice.hash(hash, now);
         transfer.hash(hash, now);
         jumps.hash(hash, now);
     }
@@ -190,6 +194,7 @@ final class Leader extends Role {
         long now = server.now();
         long quorumDeadline = now + server.electionTimeoutNanos() - quorumContactAgeNanos(now);
         long deadline = Math.min(Math.min(heartbeatDeadlineNanos, quorumDeadline), jumps.deadlineNanos());
+        deadline = Math.min(deadline, Math.min(reads.deadlineNanos(), notice.deadlineNanos()));
         return Math.min(deadline, Math.min(diskStallNanos(), transfer.deadlineNanos()));
     }
 
@@ -274,12 +279,13 @@ final class Leader extends Role {
             if (now >= heartbeatDeadlineNanos) {
                 heartbeat(now);
             }
+            notice.tick(replication, now);
         }
     }
 
     private void heartbeat(long now) {
         server.logClock().advance(server.term(), now);
-        reads.beginRound();
+        reads.beginRound(now);
         heartbeatDeadlineNanos = now + server.heartbeatNanos();
         latestHeartbeatNanos = now + longestHeartbeatGapNanos();
         transfer.repeat();
@@ -297,6 +303,8 @@ final class Leader extends Role {
                             reads.sequence(),
                             confirmation.leaseMillis(),
                             isQuiescent));
+            peer.progress()
+                    .sentCommit(Math.min(server.commitIndex(), peer.progress().matchIndex()));
             replication.offer(peer);
         }
         server.logger().heartbeat("to", replication.ids(), now);
@@ -469,10 +477,10 @@ final class Leader extends Role {
         return reads.remove(request);
     }
 
-    /** Queues the read index request of a follower, which serves the read itself. */
+    /** Handles the read index request of a follower, which serves the read itself. */
     @Override
     public void on(ReadIndexRequest request) {
-        reads.add(request.envelope(), Math.max(server.commitIndex(), noOpIndex));
+        confirmation.request(request, Math.max(server.commitIndex(), noOpIndex));
     }
 
     @Override
@@ -560,7 +568,7 @@ final class Leader extends Role {
         if (!transferTarget().isNone() && handover.fasterVoter(server.now()).isPresent()) {
             server.stalls().steppedAside(server.now());
         }
-        reads.failAll(new RaftException.NotLeader(NodeId.NONE), server.results());
+        reads.failAll(new RaftException.NotLeader(NodeId.NONE), server.results(), server.now());
         transfer.leave(deposed);
         replication.leave();
     }
@@ -686,11 +694,12 @@ final class Leader extends Role {
             replication.replicate(peer);
             hasSentToAll &= peer.progress().nextIndex() > nextIndex;
         }
-        if (reads.wantsRound()) {
+        if (reads.wantsRound(now)) {
             heartbeat(server.now());
         } else if (hasSentToAll) {
             postponeHeartbeat(now);
         }
+        notice.flushed(replication, now);
     }
 
     /** Ends the leadership of a server with priority 0 as soon as another voter has applied the log of its election. */

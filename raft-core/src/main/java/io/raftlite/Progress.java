@@ -44,6 +44,9 @@ final class Progress {
     private long nextIndex;
     private long loadId;
 
+    /** The commit index that the peer will have when all that was sent has arrived. */
+    private long sentCommitIndex;
+
     // The last append without entries, which was sent to find out, or to show, where the logs agree.
     private Optional<Inflight> emptyAppend = Optional.empty();
     private boolean needsEmptyAppend;
@@ -76,6 +79,7 @@ final class Progress {
         copy.matchTerm = matchTerm;
         copy.provingNonce = provingNonce;
         copy.loadId = loadId;
+        copy.sentCommitIndex = sentCommitIndex;
         copy.emptyAppend = emptyAppend;
         copy.needsEmptyAppend = needsEmptyAppend;
         copy.installing = installing;
@@ -97,6 +101,7 @@ final class Progress {
                 .add(matchTerm)
                 .add(provingNonce)
                 .add(nextIndex)
+                .add(sentCommitIndex)
                 .add(loadId);
         hash.add(needsEmptyAppend).add(emptyAppend.isPresent()).add(inflight.size());
         emptyAppend.ifPresent(append -> hash(hash, append));
@@ -181,6 +186,23 @@ final class Progress {
     /** Returns whether to send an append without entries to find out where the logs agree. */
     boolean needsEmptyAppend() {
         return needsEmptyAppend && !probing && installing.isEmpty();
+    }
+
+    void sentCommit(long commitIndex) {
+        sentCommitIndex = Math.max(sentCommitIndex, commitIndex);
+    }
+
+    /** Returns whether the peer was sent all committed entries, but no append has told it of the commit, or is about to. */
+    boolean needsNotice(long commitIndex) {
+        return sentCommitIndex < commitIndex
+                && commitIndex < nextIndex
+                && !probing
+                && installing.isEmpty()
+                && !needsEmptyAppend;
+    }
+
+    void requestNotice(long commitIndex) {
+        needsEmptyAppend |= needsNotice(commitIndex);
     }
 
     void sent(Message.AppendRequest request, long bytes) {

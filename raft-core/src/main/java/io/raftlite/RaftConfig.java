@@ -279,7 +279,7 @@ public record RaftConfig(
         private int maxOpenRequests = 65_536;
         private int maxCommandBytes = 1 << 20;
         private int maxAppendBytes = 256 << 10;
-        private int maxInflightAppends = 64;
+        private int maxInflightAppends = 256;
         private long maxInflightBytes = 4 << 20;
         private long maxPendingBytes = 16 << 20;
         private long logCacheBytes = 32 << 20;

@@ -1,9 +1,10 @@
 package io.raftlite;
 
+import io.raftlite.Message.ReadIndexRequest;
 import io.raftlite.Message.ReadIndexResponse;
 
 /**
- * Confirms that the leader still leads before reads are served: with a round of heartbeats, or with a lease.
+ * Confirms that the leader still leads before reads are served: with a round of heartbeats, a follower's request, or a lease.
  * Dissertation §6.4 "Processing read-only queries more efficiently".
  */
 final class ReadConfirmation {
@@ -34,20 +35,47 @@ final class ReadConfirmation {
                 .reachedBy(id -> id.equals(server.self())
                         ? reads.sequence()
                         : replication.peer(id).ackedReadSequence());
-        for (ReadQueue.Waiting read : reads.confirm(echoed)) {
+        for (ReadQueue.Waiting read : reads.confirm(echoed, server.now())) {
             if (read.followerRequest().isPresent()) {
-                server.outbox()
-                        .sendAfterTerm(new ReadIndexResponse(
-                                server.envelopes()
-                                        .response(read.followerRequest().get()),
-                                server.term(),
-                                true,
-                                read.index(),
-                                server.commitIndex()));
+                respond(read.followerRequest().get(), read.index());
             } else {
                 server.results().add(new Ready.ReadConfirmed(read.request(), read.index()));
             }
         }
+    }
+
+    /**
+     * Responds to a follower at once if it and this leader are a quorum; else after a round.
+     *
+     * <p>The follower sent the request in our term after its reads had begun, and we still lead that term. Terms never fall, so
+     * neither had voted in a later term when the reads began. Every quorum that could elect the next leader contains one of the two.
+     * So there was none, and all that was committed by then is at or below {@code index}. No clock is involved.
+     *
+     * <p>The term of a server can fall with its disk, so the request counts only if an echo of that incarnation would. It may have been
+     * delayed for any time, so it confirms no other read and no lease, and is no contact.
+     */
+    void request(ReadIndexRequest request, long index) {
+        Envelope envelope = request.envelope();
+        PeerState peer = replication.find(envelope.from()).orElse(null);
+        boolean counts = peer != null
+                && request.term() == server.term()
+                && peer.incarnation() == envelope.incarnation()
+                && !peer.isForgetful();
+        if (counts && isQuorumWith(envelope.from())) {
+            respond(envelope, index);
+        } else {
+            reads.add(envelope, index);
+        }
+    }
+
+    private boolean isQuorumWith(NodeId follower) {
+        return server.quorum().isHeldBy(id -> id.equals(server.self()) || id.equals(follower));
+    }
+
+    private void respond(Envelope request, long index) {
+        server.outbox()
+                .sendAfterTerm(new ReadIndexResponse(
+                        server.envelopes().response(request), server.term(), true, index, server.commitIndex()));
     }
 
     /** Returns for how long the next heartbeat asks voters to vote for nobody else; 0 for no lease. */

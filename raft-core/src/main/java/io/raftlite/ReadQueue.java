@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * <p>A read may be served at the commit index of its arrival once a majority has confirmed that this leader still led,
  * by echoing a read sequence that was issued <em>after</em> the arrival. One round of heartbeats serves every waiting
- * read; reads that arrive during a round wait for the next.
+ * read; reads that arrive during a round wait for the next, which {@link Pacing} may begin before that one ends.
  */
 final class ReadQueue {
     /**
@@ -35,23 +35,29 @@ final class ReadQueue {
         }
     }
 
-    private record Round(long sequence, List<Waiting> reads) {}
+    private record Round(long sequence, long sentNanos, List<Waiting> reads) {}
 
     private final List<Waiting> queued = new ArrayList<>();
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+    private Pacing pacing = new Pacing();
     private long sequence;
 
     ReadQueue copy() {
         ReadQueue copy = new ReadQueue();
         copy.queued.addAll(queued);
         for (Round round : rounds) {
-            copy.rounds.add(new Round(round.sequence, new ArrayList<>(round.reads)));
+            copy.rounds.add(new Round(round.sequence, round.sentNanos, new ArrayList<>(round.reads)));
         }
+        copy.pacing = pacing.copy();
         copy.sequence = sequence;
         return copy;
     }
 
-    void hash(StateHash hash) {
+    void hash(StateHash hash, long now, long heartbeatNanos) {
+        if (Pacing.hasEffect(heartbeatNanos)) {
+            pacing.hash(hash, now);
+            rounds.forEach(round -> hash.add(now - round.sentNanos));
+        }
         hash.add(sequence).add(queued.size());
         queued.forEach(read -> read.hash(hash));
         hash.add(rounds.size());
@@ -71,8 +77,8 @@ final class ReadQueue {
     }
 
     /**
-     * Queues a follower's request. It replaces an earlier one of that follower that is not in a round yet, because it
-     * is a repetition. A request in a round stays: otherwise a follower on a slow connection, which repeats its request
+     * Queues a follower's request. It replaces an earlier one of that follower that is not in a round yet, because its
+     * response serves both. A request in a round stays: otherwise a follower on a slow connection, which repeats its request
      * often, would never get a response.
      */
     void add(Envelope followerRequest, long index) {
@@ -85,25 +91,36 @@ final class ReadQueue {
         return queued.isEmpty() && rounds.isEmpty();
     }
 
-    /** Returns whether to begin a round: reads wait, and no round is in progress. */
-    boolean wantsRound() {
-        return !queued.isEmpty() && rounds.isEmpty();
+    /** Returns whether to begin a round: reads wait, and no round is in progress, or the next may overlap. */
+    boolean wantsRound(long now) {
+        return !queued.isEmpty() && (rounds.isEmpty() || now >= deadlineNanos());
+    }
+
+    /** Returns when the queued reads stop waiting for the rounds in progress; or {@link Pacing#NEVER}. */
+    long deadlineNanos() {
+        boolean mayOverlap = !queued.isEmpty()
+                && !rounds.isEmpty()
+                && rounds.size() < Pacing.MAX_IN_FLIGHT
+                && pacing.spacingNanos() != Pacing.NEVER;
+        return mayOverlap ? rounds.getLast().sentNanos + pacing.spacingNanos() : Pacing.NEVER;
     }
 
     /** Gives the waiting reads, if any, a new sequence; an echo of it confirms them. */
-    void beginRound() {
+    void beginRound(long now) {
         if (!queued.isEmpty()) {
             sequence++;
-            rounds.add(new Round(sequence, new ArrayList<>(queued)));
+            rounds.add(new Round(sequence, now, new ArrayList<>(queued)));
             queued.clear();
         }
     }
 
     /** Removes and returns the reads that an echo of {@code echoed} by a majority confirms. */
-    List<Waiting> confirm(long echoed) {
+    List<Waiting> confirm(long echoed, long now) {
         List<Waiting> confirmed = new ArrayList<>();
         while (!rounds.isEmpty() && rounds.element().sequence <= echoed) {
-            confirmed.addAll(rounds.remove().reads);
+            Round round = rounds.remove();
+            pacing.onRound(round.sentNanos, now);
+            confirmed.addAll(round.reads);
         }
         return confirmed;
     }
@@ -118,8 +135,8 @@ final class ReadQueue {
     }
 
     /** Ends every read of this server with {@code cause}. Followers notice it themselves, and ask again. */
-    void failAll(RaftException cause, List<Ready.Result> results) {
-        beginRound();
+    void failAll(RaftException cause, List<Ready.Result> results, long now) {
+        beginRound(now);
         for (Round round : rounds) {
             round.reads.stream()
                     .filter(read -> read.followerRequest.isEmpty())

@@ -312,6 +312,7 @@ final class Replication {
                 server.commitIndex(),
                 reads.sequence());
         server.outbox().sendAfterTerm(request);
+        peer.progress().sentCommit(Math.min(request.leaderCommit(), request.lastIndex()));
         return request;
     }
 

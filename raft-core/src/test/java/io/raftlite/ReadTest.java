@@ -223,14 +223,14 @@ class ReadTest {
 
     @Test
     void a_leader_responds_to_a_read_index_request_once_a_majority_echoes_a_later_sequence() {
-        TestServer leader = leader(3);
+        TestServer leader = leader(5);
         leader.propose(1, "x");
         leader.runUntilIdle(B, C);
 
         leader.receive(new ReadIndexRequest(leader.from(B), 1));
         List<Message> round = leader.sent();
-        assertThat(round).hasSize(2).allMatch(Heartbeat.class::isInstance);
-        round.subList(1, 2).forEach(leader::response);
+        assertThat(round).hasSize(4).allMatch(Heartbeat.class::isInstance);
+        round.subList(1, 3).forEach(leader::response);
 
         assertThat(leader.sent(ReadIndexResponse.class))
                 .containsExactly(new ReadIndexResponse(new Envelope(TestServer.CLUSTER, A, B, 0, 0, 1), 1, true, 2, 2));
@@ -238,12 +238,12 @@ class ReadTest {
 
     @Test
     void a_read_index_request_that_is_repeated_does_not_delay_the_response_to_the_first() {
-        TestServer leader = leader(3);
+        TestServer leader = leader(5);
         leader.receive(new ReadIndexRequest(leader.from(B), 1));
-        Message round = leader.sent().get(0);
+        List<Message> round = leader.sent();
 
         leader.receive(new ReadIndexRequest(new Envelope(TestServer.CLUSTER, B, A, 0, 0, 2), 1));
-        leader.response(round);
+        round.forEach(leader::response);
 
         assertThat(leader.sent(ReadIndexResponse.class))
                 .extracting(response -> response.envelope().nonce())
@@ -252,7 +252,7 @@ class ReadTest {
 
     @Test
     void a_request_that_waits_for_a_round_is_replaced_only_by_the_next_of_the_same_follower() {
-        TestServer leader = leader(3);
+        TestServer leader = leader(5);
         leader.raft.read(7);
         leader.endIteration();
 
@@ -262,7 +262,7 @@ class ReadTest {
             leader.receive(new ReadIndexRequest(new Envelope(TestServer.CLUSTER, B, A, 0, 0, nonce), 1));
         }
 
-        assertThat(leader.runUntilIdle(B, C))
+        assertThat(leader.runUntilIdle(B, C, TestServer.D, TestServer.E))
                 .allMatch(ReadIndexResponse.class::isInstance)
                 .extracting(response -> response.envelope().nonce())
                 .containsExactly(1L, 5L);

@@ -43,6 +43,8 @@ public final class Scopes {
                 newLeader().depth(12),
                 batchedEvents().depth(10),
                 read().depth(13),
+                overlappingReads().depth(11),
+                readsAndTransfer().depth(14),
                 OldDiskScopes.replaced().depth(7),
                 OldDiskScopes.barred().depth(6),
                 OldDiskScopes.addedAgain().depth(9),
@@ -67,6 +69,8 @@ public final class Scopes {
                 newLeader().depth(13),
                 batchedEvents().depth(10),
                 read().depth(15),
+                overlappingReads().depth(12),
+                readsAndTransfer().depth(14),
                 OldDiskScopes.replaced().depth(8),
                 OldDiskScopes.barred().depth(8),
                 OldDiskScopes.addedAgain().depth(13),
@@ -171,6 +175,24 @@ public final class Scopes {
                 .upTo(1, TIMEOUT)
                 .upTo(1, LAPSE)
                 .upTo(1, READ);
+    }
+
+    /** Two requests of a follower, or two rounds of the leader, are in flight around a write. The timers let the second one go. */
+    private static Scope overlappingReads() {
+        return Scope.of("two overlapping reads", 2)
+                .afterElection()
+                .upTo(2, READ)
+                .upTo(1, PROPOSE)
+                .upTo(1, TIMEOUT)
+                .upTo(1, HEARTBEAT);
+    }
+
+    /** A follower's request may reach the old leader after the next one has committed. */
+    private static Scope readsAndTransfer() {
+        return Scope.of("two reads and a transfer", 3)
+                .afterElection()
+                .upTo(2, READ)
+                .upTo(1, TRANSFER);
     }
 
     /** A read at a new leader that does not know yet what the old one has committed. */

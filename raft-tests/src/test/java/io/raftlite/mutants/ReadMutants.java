@@ -33,6 +33,57 @@ final class ReadMutants {
                                 "rounds.add(",
                                 "reads, sequence")
                         .in("a read under a new leader"),
+                scripted(
+                        "a read index request of any follower needs no round",
+                        "ReadConfirmation.java",
+                        "counts && isQuorumWith(envelope.from())",
+                        "counts",
+                        "reads, follower"),
+                scripted(
+                        "a read index request of a learner needs no round",
+                        "ReadConfirmation.java",
+                        "isQuorumWith(envelope.from())",
+                        "server.configuration().voters().size() <= 3",
+                        "reads, follower"),
+                scripted(
+                        "a read index request of an earlier term needs no round",
+                        "ReadConfirmation.java",
+                        "request.term() == server.term()",
+                        "request.term() <= server.term()",
+                        "reads, follower"),
+                scripted(
+                        "a read index request from another disk needs no round",
+                        "ReadConfirmation.java",
+                        "peer.incarnation() == envelope.incarnation()",
+                        "true",
+                        "reads, follower"),
+                scripted(
+                        "a read index request of a forgetful member needs no round",
+                        "ReadConfirmation.java",
+                        "!peer.isForgetful()",
+                        "true",
+                        "reads, follower"),
+                explored(
+                                "a read index request gets an index below the no-op",
+                                "Leader.java",
+                                "confirmation.request(request, Math.max(server.commitIndex(), noOpIndex));",
+                                "confirmation.request(request, server.commitIndex());",
+                                "reads, follower")
+                        .in("a read after a transfer"),
+                explored(
+                                "a read index request serves the reads of a later one",
+                                "FollowerReads.java",
+                                "inFlight.element().nonce <= nonce",
+                                "inFlight.element().nonce <= lastNonce",
+                                "reads, follower")
+                        .in("two overlapping reads"),
+                explored(
+                                "a read index request confirms the reads of others",
+                                "ReadConfirmation.java",
+                                "respond(envelope, index);",
+                                "respond(envelope, index); peer.responded(envelope, server.now(), reads.sequence()); confirm();",
+                                "reads, follower")
+                        .in("two reads and a transfer"),
                 simulated(
                         "a follower reads at its own commit index",
                         "FollowerReads.java",

@@ -77,4 +77,14 @@ class ScriptedScenariosTest {
     void the_index_of_reads_does_not_fall_while_the_snapshot_of_a_jump_is_installed() {
         assertThatNoException().isThrownBy(JumpScenario::readThroughout);
     }
+
+    @Test
+    void a_minority_with_the_old_leader_serves_no_read() {
+        assertThat(FollowerReadScenario.run()).isEmpty();
+    }
+
+    @Test
+    void a_read_index_request_counts_only_if_an_echo_would() {
+        assertThat(ReadRequestScenario.run()).isEmpty();
+    }
 }

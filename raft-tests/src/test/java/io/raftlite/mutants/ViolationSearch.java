@@ -69,7 +69,12 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
         JumpScenario.readThroughout();
         ReceivedDatabaseScenario.run();
         return Stream.<Supplier<String>>of(
-                        RejoinScenario::run, QuiescenceScenario::run, JumpScenario::run, SecondBootstrapScenario::run)
+                        FollowerReadScenario::run,
+                        ReadRequestScenario::run,
+                        RejoinScenario::run,
+                        QuiescenceScenario::run,
+                        JumpScenario::run,
+                        SecondBootstrapScenario::run)
                 .map(Supplier::get)
                 .filter(violation -> !violation.isEmpty())
                 .findFirst()

@@ -10,8 +10,8 @@ import java.util.List;
  * thread-safe.
  */
 public final class SendQueue {
-    /** The maximum number of waiting appends; the core's default window is smaller. */
-    static final int MAX_MESSAGES = 256;
+    /** The maximum number of waiting appends; the core's default window is half of it. */
+    static final int MAX_MESSAGES = 512;
 
     /** The maximum bytes of entries that wait; a single append may exceed it. */
     private static final long MAX_BYTES = 32 << 20;
