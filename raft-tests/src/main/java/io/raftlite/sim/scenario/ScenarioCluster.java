@@ -145,6 +145,12 @@ final class ScenarioCluster {
                 .map(ScenarioServer::disk));
     }
 
+    /** Advances the time to a leader's next heartbeat in one step, so that the notice of a commit does not take its place. */
+    void fireHeartbeat(ScenarioServer leader) {
+        nowNanos = Math.max(nowNanos, leader.nextHeartbeatNanos());
+        fireTimer(leader);
+    }
+
     /** Advances the time until the timer of one server has an effect; the timers of the others do not fire. */
     boolean fireTimer(ScenarioServer server) {
         for (int i = 0; i < 3; i++) {

@@ -190,7 +190,7 @@ final class ScenarioInterpreter {
 
     private void heartbeat(ScenarioStep step) {
         requireLeader(step, only(step));
-        cluster().fireTimer(only(step));
+        cluster().fireHeartbeat(only(step));
     }
 
     private static void requireLeader(ScenarioStep step, ScenarioServer server) {

@@ -42,6 +42,7 @@ final class ScenarioServer {
     private Optional<Ready.Fetch> fetch = Optional.empty();
     private @Nullable Replica replica;
     private Status seen;
+    private long nextHeartbeatNanos;
 
     ScenarioServer(ScenarioCluster cluster, RaftConfig config, ScenarioDisk disk) {
         this.cluster = cluster;
@@ -99,6 +100,10 @@ final class ScenarioServer {
 
     long deadlineNanos() {
         return process().nextDeadlineNanos();
+    }
+
+    long nextHeartbeatNanos() {
+        return nextHeartbeatNanos;
     }
 
     private Replica process() {
@@ -253,6 +258,9 @@ final class ScenarioServer {
                     .computeIfAbsent(MessageFormatter.brief(message), any -> new ArrayList<>())
                     .add(to);
             cluster.network().send(message);
+            if (message instanceof Message.Heartbeat) {
+                nextHeartbeatNanos = cluster.now() + config.heartbeat().toNanos();
+            }
         }
         sent.clear();
         receivers.forEach(
