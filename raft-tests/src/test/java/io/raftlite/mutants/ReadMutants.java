@@ -63,13 +63,12 @@ final class ReadMutants {
                         "!peer.isForgetful()",
                         "true",
                         "reads, follower"),
-                explored(
-                                "a read index request gets an index below the no-op",
-                                "Leader.java",
-                                "confirmation.request(request, Math.max(server.commitIndex(), noOpIndex));",
-                                "confirmation.request(request, server.commitIndex());",
-                                "reads, follower")
-                        .in("a read after a transfer"),
+                scripted(
+                        "a read index request gets an index below the no-op",
+                        "Leader.java",
+                        "confirmation.request(request, Math.max(server.commitIndex(), noOpIndex));",
+                        "confirmation.request(request, server.commitIndex());",
+                        "reads, follower"),
                 explored(
                                 "a read index request serves the reads of a later one",
                                 "FollowerReads.java",
