@@ -27,7 +27,7 @@ public final class Scopes {
 
     private Scopes() {}
 
-    /** Returns the scopes that take about a second each, the quickest first. */
+    /** Returns the scopes that take about a second each, the quickest first; those with two reads take longer. */
     public static List<Scope> quick() {
         return List.of(
                 alone(),
@@ -43,14 +43,14 @@ public final class Scopes {
                 newLeader().depth(12),
                 batchedEvents().depth(10),
                 read().depth(13),
-                overlappingReads().depth(11),
-                readsAndTransfer().depth(14),
                 OldDiskScopes.replaced().depth(7),
                 OldDiskScopes.barred().depth(6),
                 OldDiskScopes.addedAgain().depth(9),
                 OldDiskScopes.lostBar().depth(12),
                 OldDiskScopes.repair().depth(12),
-                OldDiskScopes.founder().depth(8));
+                OldDiskScopes.founder().depth(8),
+                overlappingReads().depth(11),
+                readsAndTransfer().depth(14));
     }
 
     /** Returns the scopes that {@code -Pfull} explores. */
