@@ -70,7 +70,6 @@ public final class Scopes {
                 batchedEvents().depth(10),
                 read().depth(15),
                 overlappingReads().depth(12),
-                readsAndTransfer().depth(14),
                 OldDiskScopes.replaced().depth(8),
                 OldDiskScopes.barred().depth(8),
                 OldDiskScopes.addedAgain().depth(13),
@@ -90,6 +89,7 @@ public final class Scopes {
                 newLeader().depth(17),
                 batchedEvents().depth(15),
                 read().depth(20),
+                readsAndTransfer().depth(14),
                 twoServers().upTo(3, TIMEOUT).upTo(2, PROPOSE).depth(19));
     }
 
