@@ -30,6 +30,8 @@ class EngineRoundTripsTest {
             submit,  follower, 2
             request, leader,   1
             request, follower, 2
+            read,    leader,   1
+            read,    follower, 1
             """)
     @SuppressWarnings("unchecked")
     void an_operation_takes_the_fewest_round_trips(String operation, String role, double fewest) throws Exception {

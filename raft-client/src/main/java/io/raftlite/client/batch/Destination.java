@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class Destination {
     private static final int MAX_HTTP_BYTES = 1 << 20;
 
+    /** A batch of this size saves little by growing further, so it does not wait. */
+    private static final int LARGE_BYTES = 48 << 10;
+
     private final HttpCaller caller;
     private final URI node;
     private final String path;
@@ -116,9 +119,8 @@ public final class Destination {
         if (waiting.isEmpty() || inFlight.isEmpty()) {
             return waiting.isEmpty() ? Pacing.NEVER : 0;
         }
-        // A full batch cannot grow by waiting.
-        boolean isFull = waitingBytes > BatchStream.MAX_BYTES || waiting.size() >= CommandFrames.MAX_COMMANDS;
-        long spacingNanos = isFull ? 0 : window.spacingNanos();
+        boolean isLarge = waitingBytes >= LARGE_BYTES || waiting.size() >= CommandFrames.MAX_COMMANDS;
+        long spacingNanos = isLarge ? 0 : window.spacingNanos();
         if (spacingNanos == Pacing.NEVER
                 || isHeld
                 || inFlight.size() >= Pacing.MAX_IN_FLIGHT
