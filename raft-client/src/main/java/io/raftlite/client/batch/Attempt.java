@@ -38,25 +38,15 @@ public record Attempt(ClientRequest request, boolean forwards, Deadline deadline
                 : request.length();
     }
 
-    /** Returns whether the node has responded to an earlier batch while this attempt waited. */
-    private boolean beganBefore(long respondedNanos) {
-        return respondedNanos + deadline.timeout().toNanos() - deadline.atNanos() > 0;
-    }
-
     /** Returns the deadline, which begins anew with each response to an earlier batch: waiting for those is no failure of the node. */
-    Deadline deadline(long respondedNanos) {
-        return beganBefore(respondedNanos)
-                ? new Deadline(
-                        deadline.timeout(),
-                        Deadline.in(deadline.timeout(), respondedNanos)
-                                .orEarlier(limit)
-                                .atNanos())
-                : deadline;
+    long atNanos(long respondedNanos) {
+        long gainedNanos = respondedNanos + deadline.timeout().toNanos() - deadline.atNanos();
+        return deadline.atNanos() + Math.max(0, Math.min(gainedNanos, limit.atNanos() - deadline.atNanos()));
     }
 
     /** Returns until when the request may wait to be sent; half of its time is reserved for the node. */
     long sendByNanos(long respondedNanos) {
-        return deadline(respondedNanos).atNanos() - deadline.timeout().toNanos() / 2;
+        return atNanos(respondedNanos) - deadline.timeout().toNanos() / 2;
     }
 
     /** Returns whether the node has been silent for so long that another one should be tried. */

@@ -121,10 +121,8 @@ public final class Destination {
         }
         boolean isLarge = waitingBytes >= LARGE_BYTES || waiting.size() >= CommandFrames.MAX_COMMANDS;
         long spacingNanos = isLarge ? 0 : window.spacingNanos();
-        if (spacingNanos == Pacing.NEVER
-                || isHeld
-                || inFlight.size() >= Pacing.MAX_IN_FLIGHT
-                || !window.fits(Math.min(waitingBytes, BatchStream.MAX_BYTES))) {
+        if (spacingNanos == Pacing.NEVER || isHeld || !window.fits(Math.min(waitingBytes, BatchStream.MAX_BYTES))) {
+
             return Pacing.NEVER;
         }
         long leftNanos = inFlight.getLast().sentNanos() + spacingNanos - System.nanoTime();

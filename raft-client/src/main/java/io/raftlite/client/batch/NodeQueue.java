@@ -52,9 +52,11 @@ final class NodeQueue {
 
     void add(Destination destination, Attempt attempt) {
         synchronized (this) {
+            if (destination.isIdle()) {
+                busy.add(destination);
+            }
             destination.add(attempt);
             setTimer(attempt.sendByNanos(destination.respondedNanos()));
-            busy.add(destination);
             if (!becomesReady(destination)) {
                 return;
             }

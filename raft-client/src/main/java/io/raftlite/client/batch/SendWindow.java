@@ -13,9 +13,11 @@ final class SendWindow {
     private final Pacing pacing = new Pacing();
     private long limitBytes = BatchStream.MAX_BYTES;
     private long inFlightBytes;
+    private int inFlight;
 
+    /** The batches of all groups count: many of them keep a node busy, and more would only be smaller. */
     boolean fits(long bytes) {
-        return inFlightBytes + bytes <= limitBytes;
+        return inFlight < Pacing.MAX_IN_FLIGHT && inFlightBytes + bytes <= limitBytes;
     }
 
     long spacingNanos() {
@@ -24,11 +26,13 @@ final class SendWindow {
 
     /** Counts a batch, and returns the bytes that are in flight with it. */
     long open(long bytes) {
+        inFlight++;
         inFlightBytes += bytes;
         return inFlightBytes;
     }
 
     void close(Flight flight, SentBatch batch) {
+        inFlight--;
         inFlightBytes -= flight.bytes();
         if (batch.isExecuted()) {
             pacing.onRound(flight.sentNanos(), batch.endedNanos());

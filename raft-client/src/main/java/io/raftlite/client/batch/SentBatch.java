@@ -36,13 +36,14 @@ final class SentBatch {
         this.resume = resume;
         List<ClientRequest> requests = new ArrayList<>(attempts.size());
         long respondedNanos = destination.respondedNanos();
-        Deadline urgent = attempts.get(0).deadline(respondedNanos);
+        long dueNanos = attempts.get(0).atNanos(respondedNanos);
         Deadline limit = attempts.get(0).limit();
         for (Attempt attempt : attempts) {
             requests.add(attempt.request());
-            urgent = urgent.orEarlier(attempt.deadline(respondedNanos));
+            dueNanos += Math.min(0, attempt.atNanos(respondedNanos) - dueNanos);
             limit = limit.orEarlier(attempt.limit());
         }
+        Deadline urgent = new Deadline(attempts.get(0).deadline().timeout(), dueNanos);
         this.request = ClientRequest.batchOf(requests);
         this.deadline = new AttemptDeadline(
                 destination.caller(),

@@ -171,7 +171,7 @@ class BatchStreamTest {
 
         assertThat(attempt.sendByNanos(-second)).isEqualTo(second);
         assertThat(attempt.sendByNanos(5 * second)).isEqualTo(6 * second);
-        assertThat(attempt.deadline(9 * second).atNanos()).isEqualTo(10 * second);
+        assertThat(attempt.atNanos(9 * second)).isEqualTo(10 * second);
     }
 
     @Test
