@@ -362,8 +362,8 @@ public sealed interface Message {
     }
 
     /**
-     * The response to a {@link ReadIndexRequest}, sent once the leader has confirmed that it still led after the
-     * request arrived.
+     * The response to a {@link ReadIndexRequest}, sent once the leader has confirmed that it still led when the
+     * request was sent.
      *
      * @param success false if the responder does not lead
      * @param readIndex on success: reads that began before the request may be served when this index is applied
