@@ -61,7 +61,10 @@ final class ReadConfirmation {
                 && request.term() == server.term()
                 && peer.incarnation() == envelope.incarnation()
                 && !peer.isForgetful();
-        if (counts && isQuorumWith(envelope.from())) {
+        // Only a round repeats the offer of a snapshot. Without it, the entries for this read would wait for the next
+        // heartbeat.
+        boolean isInstalling = peer != null && peer.progress().installing().isPresent();
+        if (!isInstalling && counts && isQuorumWith(envelope.from())) {
             respond(envelope, index);
         } else {
             reads.add(envelope, index);
