@@ -56,8 +56,8 @@ final class ScenarioCluster {
     }
 
     private void put(NodeId id, ScenarioDisk disk) {
-        RaftConfig config = options.apply(RaftConfig.builder(id, CLUSTER).incarnation(incarnation(id)))
-                .build();
+        RaftConfig.Builder config =
+                options.apply(RaftConfig.builder(id, CLUSTER).incarnation(incarnation(id)));
         ScenarioServer server = new ScenarioServer(this, config, disk);
         servers.put(id, server);
         server.start();

@@ -31,6 +31,7 @@ final class ScenarioServer {
     private static final int MAX_APPLIED = 2;
 
     private final ScenarioCluster cluster;
+    private final RaftConfig.Builder settings;
     private final RaftConfig config;
     private final ScenarioDisk disk;
     private final ArrayDeque<Runnable> events = new ArrayDeque<>();
@@ -43,10 +44,12 @@ final class ScenarioServer {
     private @Nullable Replica replica;
     private Status seen;
     private long nextHeartbeatNanos;
+    private int starts;
 
-    ScenarioServer(ScenarioCluster cluster, RaftConfig config, ScenarioDisk disk) {
+    ScenarioServer(ScenarioCluster cluster, RaftConfig.Builder settings, ScenarioDisk disk) {
         this.cluster = cluster;
-        this.config = config;
+        this.settings = settings;
+        this.config = settings.build();
         this.disk = disk;
         this.seen = Status.of(config.self());
     }
@@ -73,8 +76,10 @@ final class ScenarioServer {
 
     void start() {
         Replica.Workers workers = new Replica.Workers(events::add, work::add, Runnable::run);
+        // With the same seed, a restarted server would repeat its nonces.
+        RaftConfig ofRun = settings.seed(config.seed() + starts++).build();
         Replica process = new Replica(
-                config, disk.recover(), sent::add, cluster::now, disk, this::fetch, new TranscribingMachine(), workers);
+                ofRun, disk.recover(), sent::add, cluster::now, disk, this::fetch, new TranscribingMachine(), workers);
         replica = process;
         seen = process.status();
         perform(unused -> {});
