@@ -5,6 +5,7 @@ import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import okio.ByteString;
@@ -42,6 +44,9 @@ final class SessionOwners {
             return size() > MAX_KNOWN;
         }
     };
+
+    /** By session, the last batch that waits. Batches overlap, and the next one must not overtake it once the owner is known. */
+    private final Map<Long, CompletableFuture<?>> lastWaiting = new ConcurrentHashMap<>();
 
     /** @param lookup returns the owner of a session from the replicated state */
     SessionOwners(LongFunction<CompletableFuture<Applied>> lookup) {
@@ -90,10 +95,18 @@ final class SessionOwners {
             return;
         }
         long own = of(client);
-        var unused = CompletableFuture.allOf(owners.values().toArray(CompletableFuture<?>[]::new))
+        List<CompletableFuture<?>> awaited = new ArrayList<>(owners.values());
+        owners.keySet().forEach(session -> Optional.ofNullable(lastWaiting.get(session))
+                .ifPresent(awaited::add));
+        CompletableFuture<?> passed = CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, failure) -> next.accept(together.stream()
                         .filter(one -> isAllowed(one, own, owners))
                         .toList()));
+        if (!passed.isDone()) {
+            owners.keySet().forEach(session -> lastWaiting.put(session, passed));
+            var unused = passed.whenComplete(
+                    (done, failure) -> owners.keySet().forEach(session -> lastWaiting.remove(session, passed)));
+        }
     }
 
     private static boolean isAllowed(CallRequest one, long own, Map<Long, CompletableFuture<Long>> owners) {
