@@ -122,7 +122,6 @@ public final class Destination {
         boolean isLarge = waitingBytes >= LARGE_BYTES || waiting.size() >= CommandFrames.MAX_COMMANDS;
         long spacingNanos = isLarge ? 0 : window.spacingNanos();
         if (spacingNanos == Pacing.NEVER || isHeld || !window.fits(Math.min(waitingBytes, BatchStream.MAX_BYTES))) {
-
             return Pacing.NEVER;
         }
         long leftNanos = inFlight.getLast().sentNanos() + spacingNanos - System.nanoTime();

@@ -10,6 +10,7 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.common.Pacing;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.StreamFrames;
 import java.io.DataInputStream;
@@ -172,6 +173,41 @@ class BatchStreamTest {
         assertThat(attempt.sendByNanos(-second)).isEqualTo(second);
         assertThat(attempt.sendByNanos(5 * second)).isEqualTo(6 * second);
         assertThat(attempt.atNanos(9 * second)).isEqualTo(10 * second);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, /groups/a/", "1, /groups/b/"})
+    void the_batches_of_all_groups_limit_the_overlapping(int free, String next) throws IOException {
+        for (int i = free; i < Pacing.MAX_IN_FLIGHT; i++) {
+            nextAfter("other" + i);
+        }
+        nextAfter("a");
+
+        var unused = sendLarge("k");
+
+        assertThat(nextAfter("b")).startsWith(next);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, Backlog", "30, HttpFailure"})
+    void a_late_command_blames_the_node_only_if_that_is_silent(int silentSeconds, String expected) {
+        Destination destination = new Destination(caller, url, "/");
+        long respondedNanos = destination.respondedNanos();
+        Deadline deadline = Deadline.in(LONG, respondedNanos - LONG.toNanos() / 2);
+        List<String> failures = new ArrayList<>();
+        destination.add(new Attempt(
+                ClientRequest.command("GET k"),
+                false,
+                deadline,
+                deadline,
+                (response, failure) -> failures.add(failure.getClass().getSimpleName())));
+        List<Runnable> late = new ArrayList<>();
+
+        destination.takeLate(respondedNanos + Duration.ofSeconds(silentSeconds).toNanos(), late);
+        late.forEach(Runnable::run);
+
+        assertThat(failures).containsExactly(expected);
+        assertThat(destination.isIdle()).isTrue();
     }
 
     @Test
