@@ -7,8 +7,8 @@ import io.raftlite.common.Pacing;
  * at a node that is short of memory, more bytes would only time out or be refused. Guarded by the {@link NodeQueue}.
  */
 final class SendWindow {
-    /** Less than a node with a heap of 64 MB takes in flight. */
-    private static final int MAX_BYTES = 2 << 20;
+    /** Less than a node with a heap of 64 MB takes from one token. A batch that it declines is overtaken by the next ones. */
+    private static final int MAX_BYTES = 6 * BatchStream.MAX_BYTES;
 
     private final Pacing pacing = new Pacing();
     private long limitBytes = BatchStream.MAX_BYTES;

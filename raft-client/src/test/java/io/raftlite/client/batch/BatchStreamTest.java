@@ -211,6 +211,28 @@ class BatchStreamTest {
     }
 
     @Test
+    void the_window_stays_within_what_a_small_node_takes_from_one_token() throws IOException {
+        List<CompletableFuture<String>> markers = List.of(send("x"), send("y"));
+        List<Request> ofMarkers = List.of(read(), read());
+        for (int i = 0; i < 30; i++) {
+            var unused = sendLarge("k");
+        }
+        for (int i = 0; i < 15; i++) {
+            succeed(read().number);
+        }
+        for (int i = 0; i < 7; i++) {
+            read();
+        }
+        // The second result comes in a delivery of its own, so the window has counted all responses by then.
+        for (int i = 0; i < markers.size(); i++) {
+            succeed(ofMarkers.get(i).number);
+            markers.get(i).join();
+        }
+
+        assertThat(nextAfter("b")).startsWith("/groups/b/");
+    }
+
+    @Test
     void responses_find_their_groups_in_any_order() throws IOException {
         CompletableFuture<String> first = send("a");
         Request ofA = read();
