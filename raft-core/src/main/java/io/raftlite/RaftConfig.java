@@ -10,8 +10,7 @@ import java.util.Optional;
  * @param name its name for people; only in log lines
  * @param cluster the id of its cluster
  * @param incarnation a random number, created with the data of this server
- * @param seed makes the random timeouts of this server differ from those of others, and repeatable in tests. It must
- *     {@linkplain Builder#seed differ at each start}
+ * @param seed makes the random timeouts of this server differ from those of others, and repeatable in tests.
  * @param heartbeat the interval of a leader's heartbeats
  * @param electionTimeout the base; each wait is one to two times this
  * @param diskStallTimeout how long a write may take before a leader steps down and a follower starts no election. After
@@ -307,7 +306,7 @@ public record RaftConfig(
         }
 
         /**
-         * The seed of the random timeouts and nonces; 0 by default. If you create a {@link Raft} or a replica yourself, choose a new
+         * The seed of the random timeouts and nonces; 0 by default. If your {@link Clock} begins at the same value in each run, choose a new
          * seed at each start. Otherwise a late response to the earlier run can confirm a stale read.
          */
         public Builder seed(long seed) {

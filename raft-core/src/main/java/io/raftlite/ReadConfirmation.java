@@ -61,8 +61,8 @@ final class ReadConfirmation {
                 && request.term() == server.term()
                 && peer.incarnation() == envelope.incarnation()
                 && !peer.isForgetful();
-        // Only a round repeats the offer of a snapshot. Without it, the entries for this read would wait for the next
-        // heartbeat.
+        // Only a round repeats the offer of a snapshot.
+        // Without it, the entries for this read would wait for the next heartbeat.
         boolean isInstalling = peer != null && peer.progress().installing().isPresent();
         if (!isInstalling && counts && isQuorumWith(envelope.from())) {
             respond(envelope, index);

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.ConfigurationChange.Remove;
 import io.raftlite.Message.ReadIndexRequest;
 import io.raftlite.Message.ReadIndexResponse;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A follower's read in one round trip, while members change or restart. */
@@ -56,6 +58,22 @@ class ReadWithoutRoundTest {
         after.receive(new ReadIndexResponse(before.replyTo(request), 1, true, 5, 5));
 
         assertThat(after.results).isEmpty();
+    }
+
+    @Test
+    void a_restart_with_the_same_seed_repeats_no_nonce() {
+        assertThat(firstNonceAt(1_000_000)).isGreaterThan(firstNonceAt(0) + 100);
+    }
+
+    private static long firstNonceAt(long startNanos) {
+        SnapshotMeta birth = SnapshotMeta.birth(Configuration.ofVoters(List.of(TestServer.A, B, C)));
+        RecoveredState disk =
+                new RecoveredState(new HardState(0, NodeId.NONE), 0, birth, List.of(), List.of(), 0, List.of());
+        List<Message> sent = new ArrayList<>();
+        Raft raft = new Raft(TestServer.settings().build(), disk, sent::add, () -> startNanos);
+        raft.campaign();
+        var unused = raft.ready();
+        return sent.get(0).envelope().nonce();
     }
 
     private static TestServer readingFollower(long seed) {
