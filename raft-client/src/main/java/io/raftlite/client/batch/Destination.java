@@ -30,6 +30,7 @@ public final class Destination {
     private final URI node;
     private final String path;
     private final String target;
+    private final boolean hasToken;
     private final ArrayDeque<Attempt> waiting = new ArrayDeque<>();
     private final ArrayDeque<Flight> inFlight = new ArrayDeque<>();
     private long waitingBytes;
@@ -57,11 +58,16 @@ public final class Destination {
         this.caller = caller;
         this.node = node;
         this.path = path;
+        this.hasToken = caller.authorization(node).isPresent();
         this.target = Endpoint.groupPath(node) + path;
     }
 
     HttpCaller caller() {
         return caller;
+    }
+
+    boolean hasToken() {
+        return hasToken;
     }
 
     URI node() {

@@ -7,7 +7,7 @@ import io.raftlite.common.Pacing;
  * at a node that is short of memory, more bytes would only time out or be refused. Guarded by the {@link NodeQueue}.
  */
 final class SendWindow {
-    /** Less than a node with a heap of 64 MB takes from one token. A batch that it declines is overtaken by the next ones. */
+    /** Less than a node with a heap of 64 MB takes from one token; without tokens it takes twice as much. A batch that it declines is overtaken by the next ones. */
     private static final int MAX_BYTES = 6 * BatchStream.MAX_BYTES;
 
     private final Pacing pacing = new Pacing();
@@ -37,11 +37,14 @@ final class SendWindow {
         if (batch.isExecuted()) {
             pacing.onRound(flight.sentNanos(), batch.endedNanos());
         }
+        boolean hasToken = batch.destination().hasToken();
         // Twice the bytes may take twice as long, and must still leave half of the timeout.
         boolean isQuick = batch.endedNanos() - flight.sentNanos()
                 < flight.attempts().get(0).deadline().timeout().toNanos() / 4;
         limitBytes = isQuick && !batch.isCongested()
-                ? Math.min(MAX_BYTES, Math.max(limitBytes, 2 * flight.provenBytes() + BatchStream.MAX_BYTES / 2))
+                ? Math.min(
+                        hasToken ? MAX_BYTES : 2 * MAX_BYTES,
+                        Math.max(limitBytes, 2 * flight.provenBytes() + BatchStream.MAX_BYTES / 2))
                 : Math.max(BatchStream.MAX_BYTES, limitBytes / 2);
     }
 }

@@ -304,7 +304,8 @@ final class LeaderRequest implements Attempt.Reply {
         if (problem.code().equals("no-leader")) {
             refreshMembers.accept(node);
         }
-        if (problem.isNotApplied()) {
+        // An overloaded node refuses at once, so that time was spent in this client's queue.
+        if (problem.isNotApplied() && !problem.code().equals("overloaded")) {
             leaderWaitNanos = Math.max(leaderWaitNanos, System.nanoTime() - begunNanos);
         }
         if (step != Step.RETRY_LATER) {
