@@ -29,6 +29,9 @@ public final class Pacing {
     private long periodStartNanos;
     private long spacingNanos = NEVER;
 
+    /** Lets no batches overlap until a round is known. */
+    public Pacing() {}
+
     /** Records a batch that has succeeded. A refusal takes fewer round trips, so it must not count. */
     public void onRound(long sentNanos, long nowNanos) {
         long round = Math.max(1, nowNanos - sentNanos);
