@@ -6,7 +6,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 
 /** Writes and reads the fields of the store's binary commands and results. A text is its length in 32 bits, then UTF-8. */
@@ -67,14 +66,11 @@ public final class BinaryFields {
 
     /** Reads a text, or throws {@link IllegalArgumentException} if the bytes are not UTF-8. */
     public static String readText(ByteBuffer in) {
-        int end = readLength(in) + in.position();
-        try {
-            String text = Utf8.decode(in, in.position(), end);
-            in.position(end);
-            return text;
-        } catch (CharacterCodingException notText) {
-            throw new IllegalArgumentException("a key or value is not text in UTF-8", notText);
+        Content text = readContent(in);
+        if (text.isBinary()) {
+            throw new IllegalArgumentException("a key or value is not text in UTF-8");
         }
+        return text.text();
     }
 
     public static Content readContent(ByteBuffer in) {

@@ -1,7 +1,6 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.StoreTransaction;
-import io.raftlite.protocol.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,6 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
-import io.raftlite.protocol.Utf8;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.raftlite.protocol;
+package io.raftlite.node.kv;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -22,7 +22,7 @@ public final class Utf8 {
     private Utf8() {}
 
     /** Returns whether the bytes from {@code start} to {@code end} are ASCII. */
-    public static boolean isAscii(byte[] bytes, int start, int end) {
+    static boolean isAscii(byte[] bytes, int start, int end) {
         long bits = 0;
         int position = start;
         for (; position <= end - Long.BYTES; position += Long.BYTES) {
@@ -48,7 +48,7 @@ public final class Utf8 {
      *
      * @throws CharacterCodingException if they are not valid UTF-8
      */
-    public static String decode(ByteBuffer bytes, int start, int end) throws CharacterCodingException {
+    static String decode(ByteBuffer bytes, int start, int end) throws CharacterCodingException {
         int length = end - start;
         byte[] copy = length <= SCRATCH_BYTES ? SCRATCH.get() : new byte[length];
         bytes.get(start, copy, 0, length);
