@@ -53,6 +53,7 @@ class CoreStateTest {
             "RaftLog.cacheLimitBytes",
             "SeededRandom.seed",
             // These follow from other fields.
+            "Pacing.spacingNanos",
             "Progress.inflightBytes",
             "ProposalWindow.pendingBytes",
             "Replication.noOpIndex",

@@ -139,7 +139,8 @@ class ClientOfReplacedClusterTest {
                 assertThat(replaced.status().isLeader()).isTrue();
             }
             try (RaftNode successor = start()) {
-                fill(version - 1);
+                // The session takes an index too.
+                fill(version - 2);
                 assertThat(young.transaction()
                                 .set("balance", "7")
                                 .submit()

@@ -74,7 +74,9 @@ class SessionQuotaTest {
             Semaphore.acquire(client, "permits", 1, Duration.ofMinutes(1)).close();
             ReadWriteLock.write(client, "report", Duration.ofMinutes(1)).close();
             new Registration(client, "services", "one").close();
-            assertThat(client.count("").join()).isZero();
+            assertThat(client.scan("", "", 10).join().items())
+                    .extracting(item -> item.key())
+                    .containsExactly("key");
         }
     }
 }

@@ -169,10 +169,12 @@ class DriverClusterTest {
         var cluster = founded(3);
 
         cluster.founders().forEach(cluster::wipe);
+        // A heartbeat in flight would show the old log to the empty members, and they would found none.
+        cluster.run(Duration.ofSeconds(1));
         cluster.founders().forEach(cluster::start);
 
         assertThatThrownBy(() -> cluster.run(Duration.ofSeconds(10)))
-                .hasMessageFindingMatch("^(log matching|election safety|leader completeness)");
+                .hasMessageFindingMatch("^(log matching|election safety|leader completeness|two votes of one member)");
     }
 
     @Test

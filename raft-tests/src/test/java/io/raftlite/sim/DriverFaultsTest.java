@@ -78,10 +78,10 @@ class DriverFaultsTest {
         assertThat(joins).hasPositiveValue();
     }
 
-    /** In this run C loses its disk before A has any entry, so A does not vote until C responds as a founder. */
+    /** In this run one founder loses its disk before another has any entry. That one does not vote until the first responds as a founder. */
     @Test
     void a_founder_that_waits_for_a_lost_one_votes_once_that_starts_on_an_empty_disk() {
-        DriverRun run = new DriverRun(577).run();
+        DriverRun run = new DriverRun(974).run();
 
         assertThat(run.hasStartedMissingFounder())
                 .as("the seed reaches its situation")

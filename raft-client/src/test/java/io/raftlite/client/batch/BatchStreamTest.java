@@ -211,16 +211,16 @@ class BatchStreamTest {
     }
 
     @Test
-    void the_window_stays_within_what_a_small_node_takes_from_one_token() throws IOException {
+    void the_window_stays_within_what_a_small_node_takes() throws IOException {
         List<CompletableFuture<String>> markers = List.of(send("x"), send("y"));
         List<Request> ofMarkers = List.of(read(), read());
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 50; i++) {
             var unused = sendLarge("k");
         }
-        for (int i = 0; i < 15; i++) {
+        for (int i = 0; i < 30; i++) {
             succeed(read().number);
         }
-        for (int i = 0; i < 7; i++) {
+        for (int i = 0; i < 15; i++) {
             read();
         }
         // The second result comes in a delivery of its own, so the window has counted all responses by then.
