@@ -26,6 +26,9 @@ final class DriverNemesis {
     private boolean isActive;
     private @Nullable Moment awaited;
 
+    /** A snapshot seldom comes before the next fault, so the wait for one lasts beyond that. */
+    private boolean awaitsSnapshot;
+
     /** The member that receives nothing until its requests have timed out. Other faults and repairs leave it alone. */
     private @Nullable String deaf;
 
@@ -57,6 +60,7 @@ final class DriverNemesis {
 
     private void scheduleNext(Faults before) {
         awaited = random.happens(AIM_PROBABILITY) ? random.oneOf(List.of(Moment.values())) : null;
+        awaitsSnapshot |= awaited == Moment.SNAPSHOT_SAVED;
         long nextNanos = world.events.now() + random.between(MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
         if (nextNanos >= endNanos) {
             world.events.at(endNanos, () -> end(before));
@@ -95,8 +99,10 @@ final class DriverNemesis {
 
     /** Takes a moment that a process has reached in its current step. The fault follows that step, before any task of the process. */
     void reached(Moment moment, DriverProcess<?> process) {
-        if (moment == awaited && !process.id().equals(deaf)) {
-            awaited = null;
+        boolean isSnapshot = moment == Moment.SNAPSHOT_SAVED;
+        if ((isSnapshot ? awaitsSnapshot : moment == awaited) && !process.id().equals(deaf)) {
+            awaited = moment == awaited ? null : awaited;
+            awaitsSnapshot &= !isSnapshot;
             world.events.in(0, () -> {
                 if (isActive && cluster.active().anyMatch(process::equals)) {
                     hit(moment, process.id());
@@ -175,6 +181,7 @@ final class DriverNemesis {
     private void end(Faults before) {
         isActive = false;
         awaited = null;
+        awaitsSnapshot = false;
         deaf = null;
         world.faults(before);
         world.network.noise(0);
