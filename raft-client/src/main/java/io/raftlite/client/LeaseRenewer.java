@@ -7,6 +7,7 @@ import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.StoreTransaction;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,8 +36,8 @@ final class LeaseRenewer {
     static final String EXPIRED = "lease-expired";
 
     private static final Logger logger = LoggerFactory.getLogger(LeaseRenewer.class);
-    private static final Duration MIN_TTL = Duration.ofSeconds(1);
-    private static final Duration MAX_TTL = Duration.ofDays(365);
+    private static final Duration MIN_TTL = Duration.ofMillis(StoreTransaction.MIN_TTL_MILLIS);
+    private static final Duration MAX_TTL = Duration.ofMillis(StoreTransaction.MAX_TTL_MILLIS);
     private static final int MAX_OPENED_TOGETHER = 1_000;
     private static final int MAX_TOGETHER = 10_000;
     private static final int MAX_STOP_SECONDS = 10;

@@ -12,8 +12,8 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Timer;
+import io.raftlite.protocol.StoreTransaction;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,7 +116,7 @@ public final class Place implements AutoCloseable {
         long held = first.join();
         return new Transaction(cluster, incarnation)
                 .ofPlace()
-                .ifVersion(queue + "/" + String.format(Locale.ROOT, "%020d", held), held);
+                .ifVersion(StoreTransaction.appendedKey(queue + "/", held), held);
     }
 
     private void poll() {

@@ -226,9 +226,9 @@ public final class Transaction {
 
     private CompletableFuture<TransactionResult> send(StoreTransaction transaction) {
         return cluster.commands()
-                .send(bound(ClientRequest.transaction(transaction)), () -> bound(TransactionJson.request(transaction)))
+                .send(bound(ClientRequest.transaction(transaction)), () -> keyed(transaction))
                 .exceptionallyCompose(failure -> maySkipSession(failure)
-                        ? cluster.leader().send(bound(TransactionJson.request(transaction)))
+                        ? cluster.leader().send(keyed(transaction))
                         : CompletableFuture.failedFuture(failure))
                 .exceptionallyCompose(failure -> transaction.isExtended()
                         ? OlderNodes.explain(failure, cluster)
@@ -248,6 +248,10 @@ public final class Transaction {
                 && refused.code().equals("overloaded");
     }
 
+    private ClientRequest keyed(StoreTransaction transaction) {
+        return bound(TransactionJson.request(transaction));
+    }
+
     private ClientRequest bound(ClientRequest request) {
         return hasVersion ? request.of(incarnation) : request;
     }
@@ -260,9 +264,7 @@ public final class Transaction {
                 StoreTransactionResult.decode(response.done().get().bytes());
         if (lacksValues(result)) {
             // Nothing was changed, and a request of its own has room for the values.
-            return cluster.leader()
-                    .send(bound(TransactionJson.request(transaction)))
-                    .thenApply(TransactionResult::of);
+            return cluster.leader().send(keyed(transaction)).thenApply(TransactionResult::of);
         }
         return result.outcome() == StoreTransactionResult.Outcome.NOT_TEXT
                 ? send(transaction.readingBytes())

@@ -219,6 +219,15 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         return false;
     }
 
+    public boolean isReadOnly() {
+        return reads() == steps.size();
+    }
+
+    /** Returns whether it counts against {@link CommandFrames#MAX_READING_WRITES}. */
+    public boolean isReadingWrite() {
+        return reads() > 0 && !isReadOnly();
+    }
+
     /** Returns the number of steps that read. */
     public int reads() {
         int count = 0;

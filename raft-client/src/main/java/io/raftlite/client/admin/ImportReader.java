@@ -5,6 +5,7 @@ import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.StoreTransaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -43,8 +44,8 @@ public final class ImportReader {
     /** etcdctl may write hexadecimal digits, and jq an exponent. */
     private static final Pattern ANY_NUMBER = Pattern.compile("-?(0x)?\\p{XDigit}[\\p{XDigit}.+]*");
 
-    private static final Duration MIN_TTL = Duration.ofSeconds(1);
-    private static final Duration MAX_TTL = Duration.ofDays(365);
+    private static final Duration MIN_TTL = Duration.ofMillis(StoreTransaction.MIN_TTL_MILLIS);
+    private static final Duration MAX_TTL = Duration.ofMillis(StoreTransaction.MAX_TTL_MILLIS);
     private static final int MAX_FIELDS = 16;
     private static final int MAX_QUOTED_LENGTH = 60;
 

@@ -108,16 +108,13 @@ public final class Destination {
         for (Attempt attempt : late) {
             waitingBytes -= attempt.weightBytes();
             boolean isStalled = attempt.isStalled(respondedNanos, nowNanos);
-            failures.add(() -> attempt.reply()
-                    .take(
-                            null,
-                            isStalled
-                                    ? new HttpFailure(
-                                            new IOException(
-                                                    "earlier commands had no response in time, and this one was not sent"),
-                                            false)
-                                    : new Attempt.Backlog()));
+            failures.add(() -> attempt.reply().take(null, isStalled ? stalled() : new Attempt.Backlog()));
         }
+    }
+
+    private static HttpFailure stalled() {
+        return new HttpFailure(
+                new IOException("earlier commands had no response in time, and this one was not sent"), false);
     }
 
     /** Returns how long the next batch must wait; {@link Pacing#NEVER} if there is none, or it needs the results of those in flight. */

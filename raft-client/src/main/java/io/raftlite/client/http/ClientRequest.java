@@ -198,11 +198,10 @@ public record ClientRequest(
 
     /** Creates a transaction for a batch. One that only reads needs no session, which a reader's token could not open. */
     public static ClientRequest transaction(StoreTransaction transaction) {
-        boolean onlyReads = transaction.reads() == transaction.steps().size();
         byte[] frame = CommandFrames.command(CommandFrames.Kind.TRANSACTION, transaction.encoded());
         ClientRequest request = new ClientRequest(
-                BATCH, Optional.of(RequestContent.ofFrame(frame, !onlyReads && transaction.reads() > 0)), true);
-        return onlyReads ? request.repeatable() : request;
+                BATCH, Optional.of(RequestContent.ofFrame(frame, transaction.isReadingWrite())), true);
+        return transaction.isReadOnly() ? request.repeatable() : request;
     }
 
     /** Creates a read of any key's bytes for a batch. */

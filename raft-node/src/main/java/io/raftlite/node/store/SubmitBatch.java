@@ -130,9 +130,9 @@ final class SubmitBatch extends BatchRequest {
             throw new IllegalArgumentException("the transaction does not need its kind");
         }
         TransactionHandlers.admit(rights, transaction, writes);
-        if (transaction.reads() == transaction.steps().size()) {
+        if (transaction.isReadOnly()) {
             addWrite(body, BatchResults.REFUSE_QUERY);
-        } else if (transaction.reads() > 0 && ++readingWrites > CommandFrames.MAX_READING_WRITES) {
+        } else if (transaction.isReadingWrite() && ++readingWrites > CommandFrames.MAX_READING_WRITES) {
             refuse(Problem.OVERLOADED.response(BatchResults.TOO_LARGE, gateway.members()));
         } else {
             addWrite(body, SubmitBatch::withoutValues);
