@@ -194,6 +194,11 @@ public final class ClusterAdmin {
         return Usage.fetch(cluster);
     }
 
+    /** Returns the locks, elections and semaphores that {@link RaftClient#deletePrefix} would remove. The token must cover the prefix. */
+    public List<Usage.Lock> locks(String prefix) {
+        return Usage.locks(cluster, prefix);
+    }
+
     /**
      * Counts the changes of keys for a time, by the part of the key up to its first slash. It reads no keys. The result
      * is empty if the nodes have another state machine.

@@ -8,9 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
- * Compares the entries of a dry run with the store. It reads listings, because even a transaction that only reads is written to the
+ * Compares the entries of an import with the store, before it writes. It reads listings, because even a transaction that only reads is written to the
  * log, and may raise the version. One page answers for all entries up to its last key, so a sorted file needs few requests.
  */
 final class ImportPreview implements ImportRun.Target {
@@ -19,16 +20,17 @@ final class ImportPreview implements ImportRun.Target {
     private static final int MAX_PAGE_KEYS = 1_000;
 
     /** A request has two keys in its head of 16 KiB, where a character may take nine bytes. */
-    private static final int MAX_KEY_LENGTH = 512;
+    static final int MAX_KEY_LENGTH = 512;
 
     private final RaftClient client;
-    private final ImportTally tally;
+    private final BiConsumer<ImportEntry, Optional<byte[]>> sink;
     private final List<ImportEntry> batch = new ArrayList<>();
     private int batchBytes;
 
-    ImportPreview(RaftClient client, ImportTally tally) {
+    /** @param sink takes each entry with the value that its key has in the store */
+    ImportPreview(RaftClient client, BiConsumer<ImportEntry, Optional<byte[]>> sink) {
         this.client = client;
-        this.tally = tally;
+        this.sink = sink;
     }
 
     @Override
@@ -70,7 +72,7 @@ final class ImportPreview implements ImportRun.Target {
         String first = sorted.get(0).key();
         if (first.length() > MAX_KEY_LENGTH) {
             // A very long key can only be read by a transaction, which is avoided if possible.
-            count(sorted.get(0), mayExist(client, first) ? read(first) : Optional.empty());
+            sink.accept(sorted.get(0), mayExist(client, first) ? read(first) : Optional.empty());
             return 1;
         }
         String prefix = commonPrefix(first, sorted.get(sorted.size() - 1).key());
@@ -83,7 +85,7 @@ final class ImportPreview implements ImportRun.Target {
             if (page.next().filter(last -> last.compareTo(entry.key()) < 0).isPresent()) {
                 break;
             }
-            count(entry, Optional.ofNullable(stored.get(entry.key())));
+            sink.accept(entry, Optional.ofNullable(stored.get(entry.key())));
             done++;
         }
         return done;
@@ -91,10 +93,6 @@ final class ImportPreview implements ImportRun.Target {
 
     private Optional<byte[]> read(String key) {
         return ClientFutures.await(client.getBytes(key));
-    }
-
-    private void count(ImportEntry entry, Optional<byte[]> stored) {
-        stored.ifPresentOrElse(value -> tally.found(entry, value), () -> tally.created(1));
     }
 
     /** Returns whether any key of the store begins like this one. */

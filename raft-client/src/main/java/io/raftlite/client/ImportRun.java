@@ -8,9 +8,11 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.admin.BadPathException;
 import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.admin.ImportReader;
+import io.raftlite.client.admin.ImportSource;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.DisplayText;
 import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -18,10 +20,11 @@ import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One import. It reads its file twice: to check it, and to write its keys or compare them with the store. */
+/** One import. It reads its file several times instead of holding it, and writes only after all checks. */
 final class ImportRun {
     /** The limit of a command, less the kind and the two counts of a transaction. */
     private static final int MAX_ENTRY_BYTES = (1 << 20) - 9;
@@ -29,7 +32,7 @@ final class ImportRun {
     /** The version of the store that takes bytes and any key. */
     private static final int EXTENDED_VERSION = 4;
 
-    record Options(boolean overwrites, boolean isDryRun, Consumer<Progress> progress) {}
+    record Options(boolean overwrites, boolean isDryRun, Consumer<Progress> progress, Consumer<String> notes) {}
 
     /** Receives the entries that the store can take. */
     interface Target {
@@ -45,6 +48,8 @@ final class ImportRun {
     private final String name;
     private final ImportTally tally;
     private @Nullable ImportEntry firstToNeedRise;
+    private @Nullable ImportEntry first;
+    private ImportGrowth.Size size = ImportGrowth.Size.ZERO;
 
     ImportRun(RaftClient client, Options options, FileChannel file, String name) {
         this.client = client;
@@ -56,19 +61,59 @@ final class ImportRun {
 
     KeyImport.Result run() throws IOException {
         client.cluster.requireOpen();
-        read("checking " + name, this::check);
+        ImportSource source = read("checking " + name, this::check);
+        if (options.isDryRun && !source.format().isEmpty()) {
+            options.notes.accept(name + " has the format of " + source.format()
+                    + (first == null
+                            ? ""
+                            : "; the first key to import is '" + ImportTally.shortened(first.key()) + "', with "
+                                    + DisplayText.count(first.value().bytes().length, "byte")
+                                    + (first.value().isBinary() ? " of binary data" : " of text")));
+        }
+        source.notes().forEach(options.notes);
+        if (first != null) {
+            checkAgainstStore(options.overwrites && source.looksKeysOnly());
+        }
         boolean raisesVersion = firstToNeedRise != null && !hasRisen(firstToNeedRise);
-        if (options.isDryRun) {
-            feed("comparing the keys", new ImportPreview(client, tally));
-        } else {
+        if (!options.isDryRun) {
             write();
         }
         return tally.result(raisesVersion);
     }
 
-    private void read(String step, Consumer<ImportEntry> sink) throws IOException {
+    private void checkAgainstStore(boolean mayEmptyValues) throws IOException {
+        ImportLimits limits = new ImportLimits(client);
+        if (!limits.mayWriteAll()) {
+            readImportable("checking the rights", entry -> limits.requireWritable(entry.key()));
+        }
+        limits.requireNotFull();
+        Optional<ImportGrowth> growth =
+                limits.fitsEasily(size) ? Optional.empty() : Optional.of(new ImportGrowth(options.overwrites));
+        if (growth.isEmpty() && !options.isDryRun && !mayEmptyValues) {
+            return;
+        }
+        AtomicLong emptied = new AtomicLong();
+        feed("comparing the keys", new ImportPreview(client, (entry, stored) -> {
+            growth.ifPresent(sum -> sum.add(entry, stored));
+            if (entry.value().length() == 0 && stored.isPresent() && stored.get().length > 0) {
+                emptied.incrementAndGet();
+            }
+            if (options.isDryRun) {
+                stored.ifPresentOrElse(value -> tally.found(entry, value), () -> tally.created(1));
+            }
+        }));
+        if (mayEmptyValues && emptied.get() > 0) {
+            throw new BadPathException(
+                    name + " has no values, and would empty " + DisplayText.count(emptied.get(), "value")
+                            + " of the store; nothing was done",
+                    "run etcdctl get without --keys-only; if the values are meant to be empty, delete those keys first");
+        }
+        growth.flatMap(limits::requireCapacity).ifPresent(options.notes);
+    }
+
+    private ImportSource read(String step, Consumer<ImportEntry> sink) throws IOException {
         long sizeBytes = file.size();
-        ImportReader.read(
+        return ImportReader.read(
                 new ReportingInput(
                         Channels.newInputStream(file.position(0)),
                         bytes -> options.progress.accept(new Progress(step, bytes, sizeBytes))),
@@ -82,6 +127,10 @@ final class ImportRun {
             tally.omit(entry, reason.get());
             return;
         }
+        if (first == null) {
+            first = entry;
+        }
+        size = size.plus(ImportGrowth.Size.of(entry));
         if (entry.hasFlags()) {
             tally.omit(entry, Reason.FLAGS);
         }
@@ -135,12 +184,16 @@ final class ImportRun {
     }
 
     private void feed(String step, Target target) throws IOException {
+        readImportable(step, target::add);
+        target.finish();
+    }
+
+    private void readImportable(String step, Consumer<ImportEntry> sink) throws IOException {
         read(step, entry -> {
             if (reasonToOmit(entry).isEmpty()) {
-                target.add(entry);
+                sink.accept(entry);
             }
         });
-        target.finish();
     }
 
     /** The error of one transaction says that nothing was done, which is not true of the import. */

@@ -42,10 +42,12 @@ final class ImportTally {
 
     void omit(ImportEntry entry, Reason reason) {
         if (omitted.merge(reason, 1L, Long::sum) <= MAX_EXAMPLES) {
-            String key = entry.key();
-            examples.computeIfAbsent(reason, first -> new ArrayList<>())
-                    .add(key.length() > MAX_EXAMPLE_LENGTH ? key.substring(0, MAX_EXAMPLE_LENGTH) + "…" : key);
+            examples.computeIfAbsent(reason, first -> new ArrayList<>()).add(shortened(entry.key()));
         }
+    }
+
+    static String shortened(String key) {
+        return key.length() > MAX_EXAMPLE_LENGTH ? key.substring(0, MAX_EXAMPLE_LENGTH) + "…" : key;
     }
 
     KeyImport.Result result(boolean raisesVersion) {

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
  * result.omissions().forEach(System.err::println);
  * }</pre>
  *
- * <p>It checks the whole input, and then writes many transactions, so readers see the keys arrive. It never deletes a key. Unless it is
+ * <p>It checks the whole input, the token's rights and the store's free memory.
+ * It then writes many transactions, so readers see the keys arrive. It never deletes a key. Unless it is
  * {@link #overwriting}, it changes no key that has a value, even if another client sets one meanwhile. A key that has the value of the
  * input is no conflict, so an import that was interrupted can be repeated. A key with its own TTL gets what was left at the export,
  * and at least a second.
@@ -76,7 +77,7 @@ public final class KeyImport {
     private final ImportRun.Options options;
 
     KeyImport(RaftClient client) {
-        this(client, new ImportRun.Options(false, false, step -> {}));
+        this(client, new ImportRun.Options(false, false, step -> {}, note -> {}));
     }
 
     private KeyImport(RaftClient client, ImportRun.Options options) {
@@ -86,25 +87,40 @@ public final class KeyImport {
 
     /** Returns an import that also sets the keys that have a value. They lose their lease or TTL, even if the value is the same. */
     public KeyImport overwriting() {
-        return new KeyImport(client, new ImportRun.Options(true, options.isDryRun(), options.progress()));
+        return new KeyImport(
+                client, new ImportRun.Options(true, options.isDryRun(), options.progress(), options.notes()));
     }
 
-    /** Returns an import that only reads the store, and returns what it would do. It does not check that the token may write. */
+    /** Returns an import that only reads the store, and returns what it would do. It throws what the checks of the import would. */
     public KeyImport dryRun() {
-        return new KeyImport(client, new ImportRun.Options(options.overwrites(), true, options.progress()));
+        return new KeyImport(
+                client, new ImportRun.Options(options.overwrites(), true, options.progress(), options.notes()));
     }
 
     /** Returns an import that reports its progress, on the thread that runs it. */
     public KeyImport reportingTo(Consumer<Progress> listener) {
         Objects.requireNonNull(listener, "listener");
-        return new KeyImport(client, new ImportRun.Options(options.overwrites(), options.isDryRun(), listener));
+        return new KeyImport(
+                client, new ImportRun.Options(options.overwrites(), options.isDryRun(), listener, options.notes()));
+    }
+
+    /**
+     * Returns an import that reports sentences for people before it writes, on the thread that runs it: what is odd about the input,
+     * that it may not fit, and in a dry run its format and first key. Their wording may change.
+     */
+    public KeyImport notingTo(Consumer<String> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return new KeyImport(
+                client, new ImportRun.Options(options.overwrites(), options.isDryRun(), options.progress(), listener));
     }
 
     /**
      * Imports a file, which must not change meanwhile.
      *
-     * @throws IOException if it cannot be read, is incomplete, or has none of the formats. The message names the line
-     * @throws RaftClientException if the cluster fails or refuses. Some keys may have been written, unless the store could not rise
+     * @throws IOException if it cannot be read, is incomplete, or has none of the formats. The message names the line.
+     *     Also if a file of etcd without any value would empty values of the store
+     * @throws RaftClientException if the cluster fails or refuses. Some keys may have been written, and then the message says so.
+     *     The checks refuse with the codes {@code forbidden} and {@code memory-full}
      */
     public Result from(Path file) throws IOException {
         if (Files.isDirectory(file) || Files.notExists(file)) {

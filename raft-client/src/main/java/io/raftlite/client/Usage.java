@@ -96,7 +96,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
         Optional<NodeStatus> witness = NodeStatuses.reachable(status).stream()
                 .filter(node -> status.health() == ClusterStatus.Health.UNAVAILABLE)
                 .max(Comparator.comparing(NodeStatus::appliedIndex));
-        List<Lock> locks = locks(query -> witness.isPresent()
+        List<Lock> locks = locksIfReadable(query -> witness.isPresent()
                 ? cluster.call(witness.get().url(), ClientRequest.get(query + "&consistency=stale"))
                 : cluster.call(ClientRequest.get(query)));
         return new Usage(nodes, locks, witness.map(NodeStatus::name).orElse(""));
@@ -133,19 +133,27 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
                 reads);
     }
 
+    static List<Lock> locks(AdminRequests cluster, String prefix) {
+        String parameter = "&prefix=" + StoreRequests.encode(StoreRequests.requireText("prefix", prefix));
+        return listLocks(query -> cluster.call(ClientRequest.get(query + parameter)));
+    }
+
     /** Lists the locks; nodes with another state machine have none. */
-    private static List<Lock> locks(Function<String, JsonObject> fetch) {
+    private static List<Lock> locksIfReadable(Function<String, JsonObject> fetch) {
+        try {
+            return listLocks(fetch);
+        } catch (InvalidCommand | Refused noStore) {
+            if (noStore.code().equals("unknown-group") || noStore.code().equals("unauthorized")) {
+                throw noStore;
+            }
+            return List.of();
+        }
+    }
+
+    private static List<Lock> listLocks(Function<String, JsonObject> fetch) {
         SortedMap<String, Lock> locks = new TreeMap<>();
         for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-            KeyPage page;
-            try {
-                page = StoreRequests.page(fetch.apply(KEYS + after.get()));
-            } catch (InvalidCommand | Refused noStore) {
-                if (noStore.code().equals("unknown-group") || noStore.code().equals("unauthorized")) {
-                    throw noStore;
-                }
-                return List.of();
-            }
+            KeyPage page = StoreRequests.page(fetch.apply(KEYS + after.get()));
             for (KeyPage.Item item : page.items()) {
                 Matcher waiter = WAITER_KEY.matcher(item.key());
                 if (!waiter.matches() || item.isBinary()) {

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
- * Writes the keys of a store as JSON Lines. The last line shows that nothing was cut off.
+ * Writes the keys of a store as JSON Lines in ASCII. The last line shows that nothing was cut off.
  *
  * <pre>
  *   {"export":1,"prefix":"app/","index":57}
@@ -50,7 +50,8 @@ public final class ExportWriter {
 
     /** Writes the first line. */
     public ExportWriter(OutputStream target, String prefix, long index) throws IOException {
-        this.out = new BufferedWriter(new OutputStreamWriter(target, StandardCharsets.UTF_8), BUFFER_CHARACTERS);
+        this.out = new BufferedWriter(
+                new OutputStreamWriter(new AsciiJsonOutput(target), StandardCharsets.UTF_8), BUFFER_CHARACTERS);
         JsonWriter json = beginLine();
         json.name("export").value(FORMAT).name("prefix").value(prefix);
         endLine(json.name("index").value(index));

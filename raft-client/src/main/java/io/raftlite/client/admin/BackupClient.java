@@ -9,6 +9,7 @@ import io.raftlite.client.http.RetryPolicy;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
+import io.raftlite.protocol.AsciiJsonOutput;
 import io.raftlite.protocol.ExportWriter;
 import java.io.EOFException;
 import java.io.IOException;
@@ -138,6 +139,8 @@ public final class BackupClient {
         HashingSource hashed = HashingSource.sha256(source);
         Buffer part = new Buffer();
         ExportEnds ends = new ExportEnds();
+        // A node of release 1.6 exports UTF-8.
+        OutputStream out = exportPath == null ? target : new AsciiJsonOutput(target);
         for (bytes = 0; hashed.read(part, PART_BYTES) >= 0; ) {
             bytes += part.size();
             progress.report("receiving the " + noun(), bytes, totalBytes);
@@ -145,7 +148,7 @@ public final class BackupClient {
                 part.copyTo(ends);
             }
             try {
-                part.writeTo(target);
+                part.writeTo(out);
             } catch (IOException unwritten) {
                 throw new UncheckedIOException(unwritten);
             }

@@ -35,9 +35,15 @@ public final class ImportReader {
     private static final String AGAIN_OR_PART =
             AGAIN + "; to import only a part, remove the first and the last line: grep '^{\"key\"' FILE";
 
+    private static final String TEXT_OR_BASE64 =
+            "if the values are base64, add \"flags\":0 to each entry; if they are text:"
+                    + " jq -c '.[]' FILE | raft-client import --file -";
+
+    private static final Set<String> FLAGLESS_FIELDS = Set.of("key", "value", "namespace", "partition");
     private static final Set<String> OWN_FIELDS =
             Set.of("key", Content.TEXT_FIELD, Content.BASE64_FIELD, "ttlMillis", "leased");
     private static final Pattern LINE = Pattern.compile(" at line (\\d+) column (\\d+)");
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*={0,2}");
     private static final Pattern ZERO = Pattern.compile("(0x)?0+(\\.0+)?");
     private static final Pattern WHOLE_NUMBER = Pattern.compile("(\\d{1,18})(\\.0+)?");
 
@@ -55,6 +61,7 @@ public final class ImportReader {
     private final JsonReader json;
     private final String name;
     private final Consumer<ImportEntry> sink;
+    private final ImportSource source = new ImportSource();
     private boolean awaitsLastLine;
     private long keysSinceFirstLine;
 
@@ -70,10 +77,11 @@ public final class ImportReader {
      * @param name what errors call the stream
      * @throws BadPathException with the line and the cause, if it is incomplete or has none of the formats
      */
-    public static void read(InputStream in, String name, Consumer<ImportEntry> sink) throws IOException {
+    public static ImportSource read(InputStream in, String name, Consumer<ImportEntry> sink) throws IOException {
         ImportReader reader = new ImportReader(new JsonReader(new JsonSequence(in, name)), name, sink);
         try {
             reader.readAll();
+            return reader.source;
         } catch (MalformedJsonException | NumberFormatException malformed) {
             // Gson before 2.11 throws the second for wrong digits in an escape.
             throw reader.refusal("is not valid JSON", FORMATS);
@@ -94,6 +102,12 @@ public final class ImportReader {
             }
         }
         requireLastLine();
+        if (source.isAmbiguous()) {
+            throw new BadPathException(
+                    name
+                            + " has entries without Consul's \"flags\", whose values may be text or base64; nothing was done",
+                    TEXT_OR_BASE64);
+        }
     }
 
     private void requireLastLine() throws BadPathException {
@@ -110,9 +124,7 @@ public final class ImportReader {
         while (json.hasNext()) {
             Map<String, Field> fields = readObject(false);
             if (!takeForeign(fields)) {
-                throw refusal(
-                        "has an entry without Consul's \"flags\" or etcd's \"mod_revision\", so its value may be text or base64",
-                        FORMATS);
+                takeWithoutFlags(fields);
             }
         }
         json.endArray();
@@ -221,15 +233,40 @@ public final class ImportReader {
             return true;
         }
         if (fields.containsKey("flags")) {
-            Content key = requireKey(text(fields, "key"));
-            sink.accept(new ImportEntry(key, foreignValue(fields), Optional.empty(), false, !isZero(fields, "flags")));
+            takeOfConsul(fields, foreignValue(fields));
             return true;
         }
         return false;
     }
 
+    /** Consul imports such entries, which people write by hand or with a script. Like Consul, this requires the padding of base64. */
+    private void takeWithoutFlags(Map<String, Field> fields) throws BadPathException {
+        requireKnown(fields, FLAGLESS_FIELDS);
+        String text = isMissing(fields, "value") ? "" : string(fields, "value");
+        if (text.length() % 4 != 0 || !BASE64.matcher(text).matches()) {
+            throw refusal(
+                    "is in an array like Consul's, and so needs base64 for \"value\", not " + quoted(text),
+                    TEXT_OR_BASE64);
+        }
+        Content value = foreignValue(fields);
+        source.onValueWithoutFlags(value);
+        takeOfConsul(fields, value);
+    }
+
+    private void takeOfConsul(Map<String, Field> fields, Content value) throws BadPathException {
+        Content key = requireKey(text(fields, "key"));
+        source.onConsulEntry(scope(fields, "partition") + "/" + scope(fields, "namespace"));
+        sink.accept(new ImportEntry(key, value, Optional.empty(), false, !isZero(fields, "flags")));
+    }
+
+    private static String scope(Map<String, Field> fields, String field) {
+        Field found = fields.get(field);
+        return found == null || found.text().isEmpty() ? "default" : found.text();
+    }
+
     private void takeOfEtcd(Map<String, Field> fields) throws BadPathException {
         Content key = requireKey(base64(fields, "key"));
+        source.onEtcdEntry(!isMissing(fields, "value"));
         sink.accept(new ImportEntry(key, foreignValue(fields), Optional.empty(), !isZero(fields, "lease"), false));
     }
 
@@ -238,12 +275,17 @@ public final class ImportReader {
         return isMissing(fields, "value") ? Content.EMPTY : base64(fields, "value");
     }
 
-    private void takeOwn(Map<String, Field> fields) throws BadPathException {
+    private void requireKnown(Map<String, Field> fields, Set<String> known) throws BadPathException {
         for (String field : fields.keySet()) {
-            if (!OWN_FIELDS.contains(field)) {
+            if (!known.contains(field)) {
                 throw refusal("has the unknown field " + quoted(field), FORMATS);
             }
         }
+    }
+
+    private void takeOwn(Map<String, Field> fields) throws BadPathException {
+        requireKnown(fields, OWN_FIELDS);
+        source.onOwnEntry();
         Content key = requireKey(text(fields, "key"));
         boolean isBinary = fields.containsKey(Content.BASE64_FIELD);
         if (isBinary == fields.containsKey(Content.TEXT_FIELD)) {

@@ -89,6 +89,19 @@ final class BareCommand {
         return String.join(" ", words);
     }
 
+    /** Returns an argument that the store takes for several words, as in {@code DEL "plan old"}. It has no lambda, for {@link FastPath}. */
+    static Optional<String> splitArgument(List<String> words) {
+        String verb = firstWord(words.get(0)).toUpperCase(Locale.ROOT);
+        if (verb.equals("DEL") || verb.equals("INCR") || verb.equals("CAS")) {
+            for (String word : words.subList(1, words.size())) {
+                if (!firstWord(word).equals(word.strip())) {
+                    return Optional.of(word);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Refuses a verb next to a no-break space, as pasted from web pages. A 1.1 node would log it as text and report OK. */
     static void requirePlainSpaces(String command) {
         // The pattern is no constant, because FastPath loads this class and must start quickly.

@@ -59,11 +59,21 @@ final class DelCommand extends Subcommand {
             if (count > 0) {
                 confirm("Remove " + DisplayText.count(count, "key")
                         + (all ? ", all that there are" : " with the prefix " + DisplayText.line(KeyLines.key(wanted)))
-                        + ", at " + root().addresses() + "?");
+                        + ", at " + root().addresses() + "?" + lockWarning(wanted));
             }
         }
         Transaction transaction = context.client().transaction();
         return submit(all ? transaction.deleteAll() : transaction.deletePrefix(wanted));
+    }
+
+    private String lockWarning(String wanted) {
+        List<String> names = context().admin().locks(wanted).stream()
+                .map(lock -> DisplayText.line(KeyLines.key(lock.name())))
+                .toList();
+        return names.isEmpty()
+                ? ""
+                : " This removes " + DisplayText.count(names.size(), "lock") + " in use, which others can then take: "
+                        + DisplayText.abbreviate(names) + ".";
     }
 
     private int submit(Transaction transaction) {

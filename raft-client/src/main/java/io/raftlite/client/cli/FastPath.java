@@ -135,7 +135,9 @@ final class FastPath {
                         : Optional.empty();
             case "del" -> areKeys(others) ? Optional.of("DEL " + String.join(" ", others)) : Optional.empty();
             default ->
-                BareCommand.isVerb(verb) && (end > 0 || !others.isEmpty())
+                BareCommand.isVerb(verb)
+                                && (end > 0 || !others.isEmpty())
+                                && BareCommand.splitArgument(words).isEmpty()
                         ? Optional.of(String.join(" ", words))
                         : Optional.empty();
         };

@@ -5,6 +5,7 @@ import io.raftlite.client.Groups;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.admin.GroupMover;
+import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import java.io.IOException;
@@ -176,7 +177,7 @@ final class GroupsCommand extends Subcommand {
         if (bytes == null) {
             return "-";
         }
-        return bytes < 10 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
+        return DisplayText.size(bytes);
     }
 
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Creates a group; can be repeated.")

@@ -42,7 +42,10 @@ final class ImportCommand extends Subcommand {
         AllGroups.requireSingleGroup(context);
         KeyImport.Result result;
         try (ProgressLine line = ProgressLine.of(root().terminal())) {
-            KeyImport keys = context.client().importKeys().reportingTo(line);
+            KeyImport keys = context.client().importKeys().reportingTo(line).notingTo(note -> {
+                line.erase();
+                context.note("note: " + note);
+            });
             keys = overwrites ? keys.overwriting() : keys;
             keys = isDryRun ? keys.dryRun() : keys;
             result = file.equals("-") ? keys.from(root().terminal().in()) : keys.from(Path.of(file));

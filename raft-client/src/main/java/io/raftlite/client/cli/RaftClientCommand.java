@@ -251,7 +251,9 @@ final class RaftClientCommand implements Callable<Integer> {
                 .filter(name -> !Arguments.needsOption(name))
                 .toList();
         String command = BareCommand.of(words, subcommands);
-        return new Submitter(this).submit(command, fastPath);
+        Submitter submitter = new Submitter(this);
+        submitter.noteSplitArgument(words);
+        return submitter.submit(command, fastPath);
     }
 
     /** Submits standard input like {@code submit}, if there is any. */

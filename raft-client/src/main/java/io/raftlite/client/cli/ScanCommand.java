@@ -30,6 +30,9 @@ final class ScanCommand extends Subcommand {
     @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "the prefix of the keys")
     private String prefix = "";
 
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "the same as the argument PREFIX")
+    private @Nullable String prefixOption;
+
     @Option(names = "--limit", paramLabel = "N", description = "maximum number of keys, 0 for all [100]")
     private int limit = DEFAULT_LIMIT;
 
@@ -70,6 +73,12 @@ final class ScanCommand extends Subcommand {
 
     @Override
     public Integer call() {
+        if (prefixOption != null) {
+            if (!prefix.isEmpty()) {
+                throw new UsageException("the prefix is given twice", "give either PREFIX or --prefix PREFIX");
+            }
+            prefix = prefixOption;
+        }
         if (limit < 0) {
             throw new UsageException("--limit " + limit + " is negative", "use 0 for all keys");
         }

@@ -1,11 +1,13 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.Applied;
+import io.raftlite.client.TransactionResult;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Keys;
 import io.raftlite.protocol.Content;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,19 +36,50 @@ final class SetCommand extends Subcommand {
     @Option(names = "--binary", description = "store the bytes of the file or of standard input unchanged")
     private boolean binary;
 
+    @Option(
+            names = "--ttl",
+            paramLabel = "DURATION",
+            description = "remove the key after this time, 1s to 365d, unless it is set again")
+    private @Nullable Duration ttl;
+
     @Override
     public Integer call() throws IOException {
         if (words.size() == 1 && words.get(0).indexOf('=') > 0 && file == null) {
-            return new Submitter(root()).submit("SET " + words.get(0), root().fastPath());
+            return setPair(words.get(0));
         }
         String key = key();
         Content value = value(key, words.subList(1, words.size()));
+        if (ttl != null) {
+            return setExpiring(key, value, ttl);
+        }
         Submitter submitter = new Submitter(root());
         if (Keys.isPlain(key) && !value.isBinary()) {
             return submitter.submit("SET " + key + "=" + value.text(), root().fastPath());
         }
         Applied applied = CommandContext.await(context().client().setBytes(key, value.bytes()));
         return submitter.printDone(applied.result(), applied.index(), applied.term());
+    }
+
+    private int setPair(String pair) {
+        if (ttl == null) {
+            return new Submitter(root()).submit("SET " + pair, root().fastPath());
+        }
+        int equals = pair.indexOf('=');
+        String key = pair.substring(0, equals).strip();
+        if (!Keys.isPlain(key)) {
+            throw new UsageException(
+                    "KEY=VALUE needs a key of one word; nothing was done", "raft-client set KEY VALUE --ttl DURATION");
+        }
+        return setExpiring(key, Content.of(pair.substring(equals + 1)), ttl);
+    }
+
+    private int setExpiring(String key, Content value, Duration time) {
+        TransactionResult result = CommandContext.await(context()
+                .client()
+                .transaction()
+                .setBytes(key, value.bytes(), time)
+                .submit());
+        return new Submitter(root()).printDone("OK", result.index(), result.term());
     }
 
     private String key() {

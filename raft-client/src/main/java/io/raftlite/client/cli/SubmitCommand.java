@@ -50,6 +50,7 @@ final class SubmitCommand extends Subcommand {
         CommandContext context = context();
         Submitter submitter = new Submitter(root());
         if (hasWords) {
+            submitter.noteSplitArgument(words);
             return submitter.submit(String.join(" ", words));
         }
         if (source.toString().equals("-") && root().terminal().interactive()) {

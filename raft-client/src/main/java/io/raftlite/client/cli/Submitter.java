@@ -6,7 +6,10 @@ import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.text.DisplayText;
 import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +49,20 @@ final class Submitter {
     Submitter(RaftClientCommand root) {
         this.isStrict = root.isStrict();
         this.context = root.open();
+    }
+
+    /** Says so if the store will split one of these arguments, although the user has quoted it. */
+    void noteSplitArgument(List<String> words) {
+        BareCommand.splitArgument(words).map(DisplayText::shellQuoted).ifPresent(argument -> {
+            String verb = BareCommand.firstWord(words.get(0)).toUpperCase(Locale.ROOT);
+            String advice =
+                    switch (verb) {
+                        case "DEL" -> "for one key with a space: raft-client del " + argument;
+                        case "INCR" -> "the key of a counter is one word";
+                        default -> "for a key or value with a space: " + TRANSACTION_USAGE;
+                    };
+            context.note("note: " + verb + " takes " + argument + " as separate words; " + advice);
+        });
     }
 
     /** Submits one command; returns the exit code. */

@@ -65,6 +65,7 @@ public record NodeResponse(
             "level",
             "groups",
             "done",
+            "write",
             "commonVersion",
             "inForce");
 

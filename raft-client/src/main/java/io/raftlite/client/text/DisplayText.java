@@ -82,6 +82,11 @@ public final class DisplayText {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
+    /** Returns a number of bytes with a unit, rounded down. */
+    public static String size(long bytes) {
+        return bytes < 10 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
+    }
+
     /** Joins the first names, and counts the others. */
     public static String abbreviate(List<String> names) {
         return String.join(", ", names.subList(0, Math.min(MAX_LISTED, names.size())))

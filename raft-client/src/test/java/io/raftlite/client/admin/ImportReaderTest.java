@@ -120,6 +120,8 @@ class ImportReaderTest {
             {"key":"a","value":"\\ud800"}                     | half a surrogate pair
             {"key":"a","base64":"?"}                          | needs base64
             [{"key":"a","value":"true"}]                      | may be text or base64
+            [{"key":"a","value":"on"}]                        | needs base64
+            [{"key":"a","base64":"MQ=="}]                     | unknown field 'base64'
             [{"key":"a","flags":"n/a"}]                       | a number for "flags"
             {"export":2}                                      | format 2
             {"export":1}{"export":1}{"end":true,"keys":0}     | cut off
@@ -138,5 +140,12 @@ class ImportReaderTest {
     @Test
     void an_error_names_its_line() {
         assertThatThrownBy(() -> read(EXPORT + "{\"key\":1}\n" + EXPORT)).hasMessageStartingWith("f, line 4 ");
+    }
+
+    @Test
+    void a_file_for_consul_needs_no_flags() throws IOException {
+        assertThat(read("[{\"key\":\"a\",\"value\":\"/w==\"},{\"key\":\"b\",\"value\":\"MQ==\"},{\"key\":\"c/\"}]"))
+                .extracting(ImportEntry::value)
+                .containsExactly(BINARY, Content.of("1"), Content.EMPTY);
     }
 }

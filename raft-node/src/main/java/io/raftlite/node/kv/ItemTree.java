@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.MemoryFootprint;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

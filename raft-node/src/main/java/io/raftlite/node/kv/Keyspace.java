@@ -1,6 +1,7 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.MemoryFootprint;
 import io.raftlite.protocol.StoreBackup.Header;
 import io.raftlite.protocol.StoreTransaction;
 import java.io.DataInputStream;

@@ -2,6 +2,7 @@ package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.MemoryFootprint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,11 +59,6 @@ final class Leases {
 
     /** The next expiry time while there is no lease. */
     static final long NEVER = Long.MAX_VALUE;
-
-    /** The approximate memory of a lease with its entries in the tables and the queue, and of a key in its set. Both are part of the {@link MemoryFootprint}. */
-    private static final int LEASE_BYTES = 288;
-
-    private static final int KEY_BYTES = 48;
 
     private final ItemTree present = new ItemTree();
     private final Map<Long, NavigableSet<String>> keysById = new HashMap<>();
@@ -215,7 +211,7 @@ final class Leases {
     }
 
     long footprint() {
-        return keysById.size() * (long) LEASE_BYTES + keys * KEY_BYTES;
+        return keysById.size() * (long) MemoryFootprint.LEASE_BYTES + keys * MemoryFootprint.LEASED_KEY_BYTES;
     }
 
     /** Returns the memory at this member, where the name of a key is a copy of that in the tree. */

@@ -1,6 +1,7 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.MemoryFootprint;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.BinaryFields;
+import io.raftlite.protocol.MemoryFootprint;
 import io.raftlite.protocol.StoreBackup;
 import io.raftlite.protocol.StoreBackup.Header;
 import java.io.BufferedOutputStream;

@@ -1,6 +1,7 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.MemoryFootprint;
 import java.io.IOException;
 
 /** The keys of a store at one moment, for any thread. It keeps their values in memory until it is closed. */

@@ -2,6 +2,7 @@ package io.raftlite.node.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.protocol.MemoryFootprint;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;

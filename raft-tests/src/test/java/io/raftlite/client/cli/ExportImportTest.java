@@ -14,6 +14,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.ports.LocalNodes;
+import io.raftlite.protocol.AsciiJsonOutput;
 import io.raftlite.testing.StoreExtension;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -341,12 +342,18 @@ class ExportImportTest {
                             run(node, "", "export", "--prefix=a/", ops)))
                     .allMatch(output -> output.exitCode() == ExitCode.REFUSED
                             && output.out().isEmpty());
+            String mixed = lines(600).replace("k/", "a/new") + line("c", "3");
+            assertThat(run(node, mixed, "import", "-f", "-", "--group=orders", ci)
+                            .err())
+                    .contains("may not write the key 'c'; nothing was done");
+            assertThat(run(node, "", "scan", "a/new", "--group=orders", ci)).isEqualTo(new Output(0, "", ""));
         }
     }
 
     @Test
     void json_tells_a_script_what_was_left_out() {
-        String file = "[{\"key\":\"a\",\"flags\":7,\"value\":\"MQ==\"}]{\"kvs\":[{\"key\":\"/w==\"}]}";
+        String file =
+                "[{\"key\":\"a\",\"flags\":7,\"value\":\"MQ==\"}]{\"kvs\":[{\"key\":\"/w==\",\"value\":\"MQ==\"}]}";
 
         assertThat(run(file, "import", "--file", "-", "-o", "json"))
                 .isEqualTo(new Output(ExitCode.NEGATIVE_RESULT, """
@@ -371,5 +378,45 @@ class ExportImportTest {
                     .extracting(Output::exitCode, Output::out)
                     .containsExactly(0, "OK\n");
         }
+    }
+
+    @Test
+    void an_export_is_ascii_wherever_a_write_cuts_its_characters() throws IOException {
+        String text = "ü€😀".repeat(9_000);
+        client.set("ü", text).join();
+
+        String export = run("", "export", "--prefix", "ü").out();
+        ByteArrayOutputStream cut = new ByteArrayOutputStream();
+        try (AsciiJsonOutput ascii = new AsciiJsonOutput(cut)) {
+            for (byte single : text.getBytes(UTF_8)) {
+                ascii.write(single);
+            }
+        }
+
+        assertThat(export).matches("\\p{ASCII}*").contains(line("\\u00fc", cut.toString(UTF_8)));
+        assertThat(client.importKeys().from(stream(export)).unchanged()).isOne();
+    }
+
+    @Test
+    void a_file_of_etcd_without_values_empties_no_value() {
+        String file = "{\"kvs\":[{\"key\":\"YQ==\"}]}";
+        assertThat(run(file, "import", "-f", "-", "--overwrite").toString()).contains("1 key created", "--keys-only");
+        client.set("a", "1").join();
+
+        Output output = run(file, "import", "-f", "-", "--overwrite");
+
+        assertThat(output.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(output.err()).contains("would empty 1 value");
+        assertThat(client.get("a").join()).contains("1");
+    }
+
+    @Test
+    void a_dry_run_names_the_format_the_first_key_and_namespaces_that_merge() {
+        String file = "[{\"key\":\"a\",\"value\":\"MQ==\"},{\"key\":\"b\",\"namespace\":\"shop\"}]";
+
+        Output output = run(file, "import", "-f", "-", "--dry-run");
+
+        assertThat(output.out()).hasLineCount(1);
+        assertThat(output.err()).contains("format of Consul", "'a', with 1 byte", "default/shop");
     }
 }

@@ -364,4 +364,30 @@ class KeysAndBytesTest {
             assertThat(new String(lines.readAllBytes(), UTF_8)).endsWith("/wAK\"}\n{\"end\":true,\"keys\":1}\n");
         }
     }
+
+    @Test
+    void the_question_before_a_delete_names_the_locks_under_its_prefix() {
+        try (Lease lease = client.lease(WAIT)) {
+            client.transaction()
+                    .append("held/job/", "me", lease)
+                    .append("held2/", "me", lease)
+                    .set("held/worker", "up", lease)
+                    .submit()
+                    .join();
+
+            assertThat(run(true, "n\n".getBytes(UTF_8), "del", "--prefix", "held/").err)
+                    .contains("1 lock in use", ": held/job. [y/N]");
+        }
+    }
+
+    @Test
+    void set_takes_a_ttl_and_scan_takes_its_prefix_as_an_option() {
+        assertThat(run("set", "brief/a b", "1", "--ttl", "1h").lines()).containsExactly("OK");
+        assertThat(run("set", "brief/c=2=3", "--ttl", "365d").lines()).containsExactly("OK");
+
+        assertThat(client.ttl("brief/a b").join()).isPresent();
+        assertThat(client.ttl("brief/c").join()).isPresent();
+        assertThat(run("scan", "--prefix", "brief/").lines()).containsExactly("\"brief/a b\"=1", "brief/c=2=3");
+        assertThat(run("scan", "a", "--prefix", "b").exitCode).isEqualTo(ExitCode.USAGE);
+    }
 }

@@ -1,6 +1,4 @@
-package io.raftlite.node.kv;
-
-import io.raftlite.protocol.Content;
+package io.raftlite.protocol;
 
 /**
  * Estimates memory, for a 64-bit JVM with a heap below 32 GiB.
@@ -8,7 +6,13 @@ import io.raftlite.protocol.Content;
  * <p>The <i>footprint</i> of a key and its value is what they took in release 1.5, as strings. It depends only on the texts, and
  * decides inside {@code apply} whether a restore fits. So it must never change: members of two releases would decide differently.
  */
-final class MemoryFootprint {
+public final class MemoryFootprint {
+    /** A lease with its entries in the tables and the queue. A key with its own TTL has one. */
+    public static final int LEASE_BYTES = 288;
+
+    /** A key in the set of its lease. */
+    public static final int LEASED_KEY_BYTES = 48;
+
     private static final int ITEM_BYTES = 168;
 
     private static final int ARRAY_HEADER_BYTES = 16;
@@ -25,40 +29,41 @@ final class MemoryFootprint {
     private MemoryFootprint() {}
 
     /** Returns the footprint of a key without its value. */
-    static long ofKey(String key) {
+    public static long ofKey(String key) {
         return ITEM_BYTES + of(key);
     }
 
     /** Returns the footprint of a string's characters: two bytes each, unless all are in Latin-1. */
-    static long of(String text) {
+    public static long of(String text) {
         return inRegions(isWide(text) ? 2L * text.length() : text.length());
     }
 
-    static long of(Content value) {
+    public static long of(Content value) {
         return value.isBinary() ? inRegions(value.length()) : of(value.text());
     }
 
     /** Returns the footprint of a key and a value in ASCII. */
-    static long ofAscii(int keyLength, int valueLength) {
+    public static long ofAscii(int keyLength, int valueLength) {
         return ITEM_BYTES + inRegions(keyLength) + inRegions(valueLength);
     }
 
     /** Returns the heap that a string really takes. */
-    static long ofString(String text) {
+    public static long ofString(String text) {
         return STRING_BYTES + ARRAY_HEADER_BYTES + of(text);
     }
 
     /** Returns the heap that an array with a {@link #paddedLength} really takes. */
-    static long ofArray(byte[] array) {
+    public static long ofArray(byte[] array) {
         return inRegions((long) ARRAY_HEADER_BYTES + array.length);
     }
 
     /** Returns the length of the longest array that takes no more heap than one of this length. */
-    static int paddedLength(int length) {
+    public static int paddedLength(int length) {
         return (length + Long.BYTES - 1) & -Long.BYTES;
     }
 
-    private static long inRegions(long bytes) {
+    /** Returns the heap that an object of this size takes. */
+    public static long inRegions(long bytes) {
         return bytes <= REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
     }
 
