@@ -241,6 +241,9 @@ public final class ImportReader {
 
     /** Consul imports such entries, which people write by hand or with a script. Like Consul, this requires the padding of base64. */
     private void takeWithoutFlags(Map<String, Field> fields) throws BadPathException {
+        if (fields.containsKey("export")) {
+            throw refusal("has the lines of an export in an array", "jq -c '.[]' FILE | raft-client import --file -");
+        }
         requireKnown(fields, FLAGLESS_FIELDS);
         String text = isMissing(fields, "value") ? "" : string(fields, "value");
         if (text.length() % 4 != 0 || !BASE64.matcher(text).matches()) {

@@ -123,6 +123,7 @@ class ImportReaderTest {
             [{"key":"a","value":"on"}]                        | needs base64
             [{"key":"a","base64":"MQ=="}]                     | unknown field 'base64'
             [{"key":"a","flags":"n/a"}]                       | a number for "flags"
+            [{"export":1}]                                    | an export in an array
             {"export":2}                                      | format 2
             {"export":1}{"export":1}{"end":true,"keys":0}     | cut off
             {"export":1}{"end":true,"keys":1}                 | export of 1 keys, but there are 0
