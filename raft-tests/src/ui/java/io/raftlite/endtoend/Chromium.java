@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Runs the installed Chromium for the tests of a class, and skips them if there is none. A test fails if one of its pages has thrown an
- * error, opened a dialog, or violated its content security policy.
+ * error, opened a dialog, or violated its content security policy. A page that asks before it is left stays open.
  */
 final class Chromium implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome", "chrome");
@@ -65,6 +65,11 @@ final class Chromium implements BeforeEachCallback, AfterEachCallback, AfterAllC
         return new Browser.NewContextOptions().setViewportSize(1280, 800);
     }
 
+    /** What a browser's own bars leave of a screen of 1366 by 768 pixels. */
+    static Browser.NewContextOptions laptop() {
+        return new Browser.NewContextOptions().setViewportSize(1366, 650);
+    }
+
     static Browser.NewContextOptions phone() {
         return new Browser.NewContextOptions().setViewportSize(390, 844);
     }
@@ -75,7 +80,9 @@ final class Chromium implements BeforeEachCallback, AfterEachCallback, AfterAllC
         page.setDefaultTimeout((double) RunningProcess.LIMIT.toMillis());
         page.onPageError(errors::add);
         page.onDialog(dialog -> {
-            errors.add("a dialog: " + dialog.message());
+            if (!dialog.type().equals("beforeunload")) {
+                errors.add("a dialog: " + dialog.message());
+            }
             dialog.dismiss();
         });
         page.onConsoleMessage(message -> {

@@ -15,6 +15,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.raftlite.node.access.TokenLine;
@@ -140,15 +141,19 @@ class DashboardBrowserTest {
     }
 
     @Test
-    void the_page_of_a_killed_node_moves_on_to_another_one() throws Exception {
+    void the_page_of_a_killed_node_moves_on_to_another_one_unless_a_command_is_typed() throws Exception {
         cluster.startAll();
         String leader = cluster.awaitLeader();
         String url = cluster.url(leader);
         Page page = CHROMIUM.open(url, desktop());
         assertThat(verdict(page)).hasText(HEALTHY);
+        page.locator("#command").fill("SET draft=1");
+        page.locator("#command").blur();
 
         cluster.process(leader).kill();
 
+        assertThat(page.locator("#gone-text")).hasText("Trying again \u2026");
+        page.locator("#command").evaluate("field => field.value = ''");
         page.waitForURL(address -> !address.startsWith(url));
         assertThat(verdict(page)).hasText(DEGRADED);
     }
@@ -191,7 +196,21 @@ class DashboardBrowserTest {
                 Stream.concat(demo.stream(), Stream.of("--port", String.valueOf(port)))
                         .toList())) {
             process.awaitLine("what to try", line -> line.contains("--log-level info"));
-            Page page = CHROMIUM.open("http://localhost:" + (port + 3), desktop());
+            Page page = CHROMIUM.open("http://localhost:" + (port + 3), Chromium.laptop());
+            assertThat(verdict(page)).hasText(HEALTHY);
+            assertThat(page.locator("#demo")).hasCSS("display", "grid");
+            picture(page, "demo.png");
+            for (String part : List.of("#ring", "#demo")) {
+                BoundingBox box = page.locator(part).boundingBox();
+                assertThat(box.y + box.height)
+                        .as(part)
+                        .isLessThan(page.locator("#timeline").boundingBox().y);
+            }
+            page.setViewportSize(390, 844);
+            picture(page, "demo-phone.png");
+            assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
+            page.setViewportSize(1366, 768);
+            picture(page, "demo-full-screen.png");
             assertThat(verdict(page)).hasText(HEALTHY);
             String old = page.locator("#leader").textContent();
 
@@ -322,6 +341,9 @@ class DashboardBrowserTest {
         Page page = CHROMIUM.open(cluster.url("A"), desktop());
 
         Locator field = page.getByRole(AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName("Token"));
+        assertThat(field).isVisible();
+        page.keyboard().press("Escape");
+        page.keyboard().press("Escape");
         field.fill("wrong");
         page.keyboard().press("Enter");
         assertThat(page.locator("#token-reason")).containsText("does not know this token");

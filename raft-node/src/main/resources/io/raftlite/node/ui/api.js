@@ -79,6 +79,8 @@ export function askForToken(reason) {
       resolve();
     };
     dialog.oncancel = event => event.preventDefault();
+    // A second Escape cannot be cancelled. Without the prompt, all requests would wait for ever.
+    dialog.onclose = () => asking && !dialog.open && dialog.showModal();
     dialog.showModal();
   });
   return asking;

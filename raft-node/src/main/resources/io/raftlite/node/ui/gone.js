@@ -10,11 +10,14 @@ const REDIRECT_DELAY = 3000;
 export class Gone {
   #since = 0;
   #stays = false;
+  #hasDraft;
 
   /* Whether to stay on this page: the demo's page keeps working when nodes die. */
   isAtHome = false;
 
-  constructor() {
+  /* `hasDraft` returns whether a redirect would lose something that the user has typed. */
+  constructor(hasDraft = () => false) {
+    this.#hasDraft = hasDraft;
     byId("stay").addEventListener("click", () => { this.#stays = true; });
   }
 
@@ -42,7 +45,7 @@ export class Gone {
     byId("gone").hidden = false;
     const others = this.isAtHome ? [] : nodes.filter(node => roleOf(node) !== "unreachable" && isOther(node.url));
     sync(byId("others"), others, node => node.url, node => html("a", {href: pageAt(node.url)}, `Go to ${node.name}`), () => {});
-    const isTyping = document.activeElement?.matches("input") || document.querySelector("dialog[open]");
+    const isTyping = document.activeElement?.matches("input") || this.#hasDraft() || document.querySelector("dialog[open]");
     const isDirect = nodes.some(node => isHere(node.url));
     const follows = others.length > 0 && isDirect && !this.#stays && !isTyping;
     byId("stay").hidden = !follows;

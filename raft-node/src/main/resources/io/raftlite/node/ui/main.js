@@ -12,7 +12,7 @@ import {showLogs} from "./logs.js";
 import {showMembers} from "./members.js";
 import {Player} from "./player.js";
 import {Ring} from "./ring.js";
-import {startSubmit} from "./submit.js";
+import {hasDraft, startSubmit} from "./submit.js";
 import {Timeline} from "./timeline.js";
 import {CONNECTING, LOST, shown as judged, unjudged} from "./verdict.js";
 import {UNKNOWN, millis, number, shortName, timeOfDay} from "./words.js";
@@ -26,7 +26,7 @@ const history = new History();
 const player = new Player();
 const ring = new Ring(byId("ring"));
 const timeline = new Timeline(player, history);
-const gone = new Gone();
+const gone = new Gone(hasDraft);
 
 let cluster = clusterOf([]);
 const shown = {frame: 0, words: 0, charts: 0, time: 0};

@@ -15,6 +15,11 @@ const target = () => isStore
   ? {path: "/submit", body: JSON.stringify({command: field.value}), type: "application/json"}
   : {path: "/api/v1/machine/submit", body: field.value, type: "application/octet-stream"};
 
+/* The field keeps a command after it was submitted, so that it can be repeated. */
+let submitted = "";
+
+export const hasDraft = () => field.value !== "" && field.value !== submitted;
+
 function curl() {
   const {path, body} = target();
   const token = hasToken() ? '-H "Authorization: Bearer $TOKEN" ' : "";
@@ -59,6 +64,7 @@ export function startSubmit(hasStore) {
   byId("submit").addEventListener("submit", event => {
     event.preventDefault();
     if (field.value) {
+      submitted = field.value;
       send();
     }
   });
