@@ -8,10 +8,12 @@ import static io.raftlite.endtoend.DashboardBrowserTest.seriousFindings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
@@ -24,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -93,6 +96,13 @@ class KeysPageBrowserTest {
 
     private String lease() throws Exception {
         return send("POST", "leases", "{\"ttl\":\"1h\"}").get("lease").getAsString();
+    }
+
+    /** Makes the page see a store that can still go back to release 1.5. */
+    private void reportVersion3() {
+        page.route(
+                "**/api/v1/status",
+                route -> route.fulfill(new Route.FulfillOptions().setBody("{\"versions\":{\"inForce\":3}}")));
     }
 
     private Locator names() {
@@ -171,6 +181,156 @@ class KeysPageBrowserTest {
     }
 
     @Test
+    void the_editor_fills_the_window_and_opens_at_the_start_of_unwrapped_lines() throws Exception {
+        start();
+        put("app.yml", "# " + "a long line ".repeat(30) + "\n" + "server:\n  port: 8080\n  threads: 16\n".repeat(15));
+        page = CHROMIUM.open(store + "/ui/keys.html#key=app.yml", Chromium.laptop());
+        Locator text = page.locator("#text");
+        press("Edit");
+        text.evaluate("text => text.scrollTo(500, 500)");
+        text.press("Escape");
+
+        press("Edit");
+
+        picture(page, "keys-editor.png");
+        assertThat(text.evaluate("text => [text.selectionEnd, text.scrollTop, text.scrollLeft, text.wrap]"))
+                .isEqualTo(List.of(0, 0, 0, "off"));
+        assertThat((int) text.evaluate(
+                        "text => Math.floor(text.clientHeight / parseFloat(getComputedStyle(text).lineHeight))"))
+                .isGreaterThanOrEqualTo(30);
+        page.setViewportSize(390, 844);
+        picture(page, "keys-editor-phone.png");
+        assertThat(page.locator("#save")).isInViewport();
+    }
+
+    @Test
+    void a_draft_is_discarded_only_on_request() throws Exception {
+        start();
+        put("motd", "old");
+        Path file = Files.writeString(directory.resolve("file"), "from a file");
+        open("/ui/keys.html#key=motd");
+        Locator text = page.locator("#text");
+        edit("mine");
+        List<Runnable> ways = List.of(
+                () -> text.press("Escape"),
+                () -> press("Cancel"),
+                () -> page.locator("#file").setInputFiles(file),
+                // A browser does this after a repeated Escape.
+                () -> page.locator("#editor").evaluate("editor => editor.close()"));
+
+        for (Runnable way : ways) {
+            way.run();
+            button(page, "Keep editing").click();
+            assertThat(text).isVisible();
+            assertThat(text).hasValue("mine");
+        }
+
+        for (int i = 0; i < 5; i++) {
+            page.keyboard().press("Escape");
+        }
+        button(page, "Keep editing").click();
+        List<String> questions = new ArrayList<>();
+        page.onDialog(dialog -> questions.add(dialog.type()));
+        page.evaluate("location.reload()");
+        page.waitForCondition(() -> questions.contains("beforeunload"));
+        page.locator("#file").setInputFiles(file);
+        button(page, "Discard").click();
+        assertThat(text).hasValue("from a file");
+        text.fill("old");
+        page.locator("#ttl").fill("1h");
+        press("Cancel");
+        button(page, "Discard").click();
+        assertThat(text).isHidden();
+        press("New key");
+        page.locator("#name").fill("other");
+        press("Cancel");
+        button(page, "Keep editing").click();
+        page.route("**/txn*", unanswered -> {});
+        press("Save");
+        assertThat(text).not().isEditable();
+    }
+
+    @Test
+    void different_keys_look_different() throws Exception {
+        start();
+        String end = "x".repeat(201);
+        List<String> keys = List.of(
+                "data",
+                "data ",
+                " data",
+                "data /x",
+                "data\u00a0",
+                "data\ufe0f",
+                "data\u3164",
+                "data\udb40\udc20",
+                "data\u203920\u203a",
+                "d\u0430ta",
+                "a b",
+                "a  b",
+                "Z\u00fcrich",
+                "Zu\u0308rich",
+                "\u0434\u0430",
+                end + 1 + end,
+                end + 2 + end);
+        send(
+                "POST",
+                "txn",
+                new Gson()
+                        .toJson(Map.of(
+                                "then",
+                                keys.stream()
+                                        .map(key -> Map.of("set", key, "value", "v"))
+                                        .toList())));
+
+        open("/ui/keys.html#key=data%20");
+
+        assertThat(names()).hasCount(keys.size());
+        picture(page, "keys-names.png");
+        assertThat(names().allTextContents())
+                .map(name -> name.replace('\u2039', '<').replace('\u203a', '>'))
+                .doesNotHaveDuplicates()
+                .contains(
+                        "data",
+                        "data<20>",
+                        "<20>data",
+                        "data<20>/",
+                        "data<A0>",
+                        "data<FE0F>",
+                        "data<3164>",
+                        "data<E0020>")
+                .contains("d<430>ta", "a b", "a<20><20>b", "Z\u00fcrich", "Zu<308>rich", "\u0434\u0430");
+        assertThat(page.locator("#key-name")).hasText("data\u203920\u203a");
+        press("Delete");
+        assertThat(page.locator("#removal-title")).hasText("Delete data\u203920\u203a?");
+        press("Cancel");
+        press("New key");
+        page.locator("#name").fill("new ");
+        assertThat(page.locator("#name-note")).containsText("new\u203920\u203a");
+    }
+
+    @Test
+    void deleting_a_folder_names_its_locks_also_behind_many_leased_keys() throws Exception {
+        start();
+        String lease = lease();
+        List<Map<String, String>> steps = IntStream.range(0, 1_000)
+                .mapToObj(i -> Map.of("set", "shop/carts/" + i, "value", "v", "lease", lease))
+                .toList();
+        send("POST", "txn", new Gson().toJson(Map.of("then", steps)));
+        send("POST", "locks/shop/nightly?lease=" + lease(), "worker-1");
+        send("POST", "locks/shop/nightly?lease=" + lease(), "worker-2");
+        send("POST", "locks/shop/reports/held-by?lease=" + lease(), "reader");
+        send("POST", "locks/shopping?lease=" + lease(), "other");
+        open("/ui/keys.html#folder=shop/");
+
+        press("Delete folder");
+
+        assertThat(page.locator("#removal-locks li"))
+                .hasText(new String[] {"shop/nightly held by worker-1", "shop/reports held by reader"});
+        picture(page, "keys-delete.png");
+        assertThat(seriousFindings(page)).isEmpty();
+    }
+
+    @Test
     void an_edit_shows_a_conflict_and_overwrites_only_on_request() throws Exception {
         start();
         put("motd", "old");
@@ -226,6 +386,7 @@ class KeysPageBrowserTest {
         start();
         Path file = Files.write(directory.resolve("file"), new byte[] {0x1f, (byte) 0x8b, 0, '\r', '\n', -1});
         open("/ui/keys.html");
+        reportVersion3();
         press("New key");
         page.locator("#name").fill("archive");
         page.locator("#file").setInputFiles(file);
@@ -239,6 +400,7 @@ class KeysPageBrowserTest {
         save();
         assertThat(page.locator("#value")).containsText("1f 8b 00 0d 0a ff");
         assertThat(page.waitForDownload(() -> press("Download")).path()).hasSameBinaryContentAs(file);
+        page.unrouteAll();
         press("New key");
         page.locator("#name").fill("a b=+%#&/..");
         save();
@@ -297,8 +459,10 @@ class KeysPageBrowserTest {
         page.locator("#filter").fill("");
         assertThat(Files.readString(page.waitForDownload(() -> press("Export")).path()))
                 .contains("big/100000", "big/120999");
+        reportVersion3();
         press("Delete folder");
         assertThat(page.locator("#removal-effect")).containsText("21,000 keys");
+        assertThat(page.locator("#removal-locks")).isHidden();
         page.locator("#removal-yes").click();
         assertThat(page.locator("#removal-result")).containsText("Nothing is deleted yet");
         page.locator("#removal-rise").check();

@@ -61,10 +61,10 @@ export function sync(parent, items, keyOf, create, update) {
 }
 
 /* Makes invisible characters in a user's text visible: ↵ for a line break, ‹202E› for a bidi mark. */
-export function visible(text) {
-  return String(text).replace(UNSEEN, character => character === "\n" ? "↵"
-    : `‹${character.codePointAt(0).toString(16).toUpperCase().padStart(2, "0")}›`);
-}
+export const visible = text => String(text).replace(UNSEEN, codeOf);
+
+export const codeOf = character => character === "\n" ? "↵"
+  : `‹${character.codePointAt(0).toString(16).toUpperCase().padStart(2, "0")}›`;
 
 /* Copies text. The clipboard API needs https or localhost; elsewhere this falls back to execCommand. */
 export async function copy(text, button) {

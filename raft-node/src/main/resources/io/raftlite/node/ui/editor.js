@@ -1,35 +1,45 @@
-/* The dialog that creates or edits a key. It writes only over the version that the user has seen. */
+/* The dialog that creates or edits a key. It writes only over the version that the user has seen, and asks before it drops a draft. */
 
 import {byId, set, visible, write} from "./dom.js";
+import {briefName, fullName} from "./names.js";
 import {change, explain, hasRisen, isConflict, isWord, read} from "./store.js";
-import {brief, contentOf, decode, display, encode, formatFor, lineEndOf} from "./values.js";
+import {contentOf, decode, display, encode, formatFor, lineEndOf} from "./values.js";
 import {span} from "./words.js";
 
 /* The node has a lower limit, and names it. This one keeps a wrong file from freezing the page. */
 const MAX_FILE_BYTES = 8 << 20;
 const PREVIEW = 4096;
 
-const [dialog, name, text, ttl, save] = ["editor", "name", "text", "ttl", "save"].map(byId);
+/* A value that is one long line is wrapped. Other values keep their lines, because their indentation has a meaning. */
+const ONE_LONG_LINE = /^.{120,}\n?$/;
 
-/* The open edit: `start` precedes the typed name, and `base` is the item that it replaces, or null. */
+const [dialog, name, text, ttl, save, question] = ["editor", "name", "text", "ttl", "save", "discard"].map(byId);
+
+/*
+ * The open edit, or null: `start` precedes the typed name, and `base` is the item that it replaces, or null. `original` and
+ * `originalName` are the value and the name with which the editor opened.
+ */
 let draft = null;
 
 /* Edits an item, or without one creates a key in a folder. Calls `onSaved` with the key. */
 export function openEditor({item = null, folder = ""}, onSaved) {
   // A text field would drop the line breaks in the name of a folder.
   const start = item?.key ?? (visible(folder) === folder ? "" : folder);
-  draft = {start, onSaved};
   byId("editor-form").reset();
   name.value = item || start ? "" : folder;
-  write(byId("editor-title"), item ? `Edit ${brief(item.key)}` : "New key");
-  write(byId("name-start"), start && `in ${brief(start)}`);
+  draft = {start, onSaved, original: item ?? {value: ""}, originalName: name.value};
+  write(byId("editor-title"), item ? `Edit ${briefName(item.key)}` : "New key");
+  write(byId("name-start"), start && `in ${briefName(start)}`);
   write(save, "Save");
   byId("naming").hidden = item !== null;
   byId("rise-row").hidden = byId("theirs").hidden = true;
   report("");
-  fill(item ?? {value: ""});
+  showName();
+  setSaving(false);
   rebase(item);
   dialog.showModal();
+  // A text area scrolls only while it is shown.
+  fill(draft.original);
   (item ? text : name).focus();
 }
 
@@ -37,8 +47,59 @@ const report = message => write(byId("editor-result"), message);
 
 const content = () => decode(text.value, draft.format, draft.lineEnd);
 
+function showName() {
+  write(byId("name-note"), fullName(name.value) === name.value ? "" : `With what cannot be seen: ${briefName(name.value)}`);
+}
+
+/* Locks the fields during a write, because a later change would be lost when the editor closes. */
+function setSaving(isSaving) {
+  set(save, "aria-disabled", isSaving && "true");
+  name.readOnly = text.readOnly = ttl.readOnly = byId("choose").disabled = byId("forever").disabled = isSaving;
+}
+
+function isValueChanged() {
+  try {
+    const {value, base64} = content();
+    return value !== draft.original.value || base64 !== draft.original.base64;
+  } catch {
+    // The original was well-formed.
+    return true;
+  }
+}
+
+const isChanged = () => draft !== null
+  && (name.value !== draft.originalName || ttl.value !== "" || byId("forever").checked || isValueChanged());
+
+function askToDiscard(effect, discard) {
+  write(byId("discard-effect"), effect);
+  byId("discard-yes").onclick = () => {
+    question.close();
+    discard();
+  };
+  // Reopening puts the question above an editor that was reopened.
+  question.close();
+  question.showModal();
+}
+
+function cancel() {
+  if (isChanged()) {
+    askToDiscard(text.readOnly ? "They are being saved, which may still succeed or fail." : "They are not saved.", close);
+  } else {
+    close();
+  }
+}
+
+function close() {
+  draft = null;
+  question.close();
+  dialog.close();
+}
+
 function fill(value, format = formatFor(value)) {
   text.value = encode(value, format);
+  text.wrap = format !== "text" || ONE_LONG_LINE.test(text.value) ? "soft" : "off";
+  text.setSelectionRange(0, 0);
+  text.scrollTo(0, 0);
   Object.assign(draft, {format, lineEnd: lineEndOf(value.value)});
   byId("format").value = format;
   write(byId("format-note"), {
@@ -88,7 +149,7 @@ async function submit(edit) {
   const value = content();
   const rises = (!isWord(key) || value.base64 !== undefined) && !await hasRisen();
   const step = {set: key, ...value, ttl: await ttlToWrite(edit)};
-  if (draft !== edit || !dialog.open || (edit.base?.leased && !isConfirmed("detach")) || (rises && !isConfirmed("rise"))) {
+  if (draft !== edit || (edit.base?.leased && !isConfirmed("detach")) || (rises && !isConfirmed("rise"))) {
     return;
   }
   try {
@@ -101,7 +162,7 @@ async function submit(edit) {
     return;
   }
   if (draft === edit) {
-    dialog.close();
+    close();
   }
   edit.onSaved(key);
 }
@@ -127,14 +188,18 @@ byId("editor-form").addEventListener("submit", async event => {
   if (save.hasAttribute("aria-disabled")) {
     return;
   }
-  set(save, "aria-disabled", "true");
+  const edit = draft;
+  setSaving(true);
   report("");
-  await submit(draft).catch(failure => report(visible(explain(failure))));
-  set(save, "aria-disabled", null);
+  await submit(edit).catch(failure => draft === edit && report(visible(explain(failure))));
+  if (draft === edit) {
+    setSaving(false);
+  }
 });
 
 // After a conflict, another name is another new key.
 name.addEventListener("input", () => {
+  showName();
   rebase(null);
   report("");
   write(save, "Save");
@@ -151,17 +216,49 @@ byId("format").addEventListener("change", ({target}) => {
   }
 });
 
+async function load(file, edit) {
+  const value = contentOf(new Uint8Array(await file.arrayBuffer()));
+  if (draft !== edit) {
+    return;
+  }
+  report("");
+  if (text.value && isValueChanged()) {
+    askToDiscard(`The file ${visible(file.name)} replaces the value in the editor.`, () => fill(value));
+  } else {
+    fill(value);
+  }
+}
+
 byId("file").addEventListener("change", async ({target}) => {
   const [file] = target.files;
   if (file?.size > MAX_FILE_BYTES) {
     report("This file is too large for a value.");
   } else if (file) {
-    fill(contentOf(new Uint8Array(await file.arrayBuffer())));
-    report("");
+    await load(file, draft);
   }
   target.value = "";
 });
 
 byId("choose").addEventListener("click", () => byId("file").click());
 byId("forever").addEventListener("change", ({target}) => { ttl.disabled = target.checked; });
-byId("editor-no").addEventListener("click", () => dialog.close());
+byId("editor-no").addEventListener("click", cancel);
+byId("discard-no").addEventListener("click", () => question.close());
+
+// A browser lets a page refuse only the first Escape, or Back on a phone. After the second one, the editor opens again.
+dialog.addEventListener("cancel", event => {
+  if (event.target === dialog && event.cancelable) {
+    event.preventDefault();
+    cancel();
+  }
+});
+dialog.addEventListener("close", () => {
+  if (draft && !dialog.open) {
+    dialog.showModal();
+    cancel();
+  }
+});
+addEventListener("beforeunload", event => {
+  if (isChanged()) {
+    event.preventDefault();
+  }
+});

@@ -7,6 +7,7 @@ import {Problem, askForToken, group, request} from "./api.js";
 import {byId, copy, html, set, svg, sync, visible, write} from "./dom.js";
 import {openEditor} from "./editor.js";
 import {findLocks, showLocks} from "./locks.js";
+import {briefName, fullName} from "./names.js";
 import {removeFolder, removeKey} from "./removal.js";
 import {count, mayRead, mayWrite, query, read, readRights, rights, scan} from "./store.js";
 import {brief, bytesOf, display, download, expiry} from "./values.js";
@@ -139,9 +140,10 @@ async function load(isCurrent, options) {
 }
 
 async function loadLocks(isCurrent, options, remark) {
-  const {locks, isPartial} = await findLocks(place.folder + filter.value, options);
+  const {locks, total, isPartial} = await findLocks(place.folder + filter.value, options);
   if (isCurrent()) {
-    const extent = isPartial ? "There may be more; open a folder to see them." : locks.length === 0 ? "No lock is held here." : "";
+    const extent = isPartial || total > locks.length ? "There may be more; open a folder to see them."
+      : locks.length === 0 ? "No lock is held here." : "";
     showLocks(locks, `${extent} ${remark}`.trim());
   }
 }
@@ -149,15 +151,15 @@ async function loadLocks(isCurrent, options, remark) {
 function showPath() {
   let folder = "";
   const parts = (place.folder.match(/[^/]*\/|[^/]+/g) ?? [])
-    .map(part => html("a", {href: linkTo(folder += part)}, html("bdi", {}, brief(part))));
+    .map(part => html("a", {href: linkTo(folder += part)}, html("bdi", {}, briefName(part))));
   byId("path").replaceChildren(html("a", {href: "#"}, "Keys"), ...parts);
-  document.title = [brief(place.folder), "Keys", group, "Raft Lite"].filter(Boolean).join(" · ");
+  document.title = [briefName(place.folder), "Keys", group, "Raft Lite"].filter(Boolean).join(" · ");
 }
 
 function showRights() {
   const {folder} = place;
   const writable = rights.write.includes("") ? "write all keys" : rights.write.length === 0 ? "only read"
-    : `write keys that begin with ${list(rights.write.map(visible))}`;
+    : `write keys that begin with ${list(rights.write.map(briefName))}`;
   write(byId("rights"), rights.name && `The token “${visible(rights.name)}” can ${writable}.`);
   byId("other-token").hidden = !rights.name && rights.read.length > 0;
   byId("create").hidden = !mayWrite(folder) && !rights.write.some(prefix => prefix.startsWith(folder));
@@ -187,7 +189,7 @@ function createRow({key, folder: isFolder}) {
   const kind = isFolder ? "folder" : "key";
   const link = html("a", {class: kind, href: isFolder ? linkTo(key) : linkTo(place.folder, key)},
     svg("svg", {viewBox: "0 0 16 16", "aria-hidden": "true"}, svg("path", {d: ICONS[kind]})),
-    html("bdi", {}, brief(key.slice(parentOf(place.folder).length) || key)));
+    html("bdi", {}, briefName(key.slice(parentOf(place.folder).length) || key)));
   return html("tr", {}, html("th", {scope: "row"}, link), html("td"), html("td", {class: "number"}));
 }
 
@@ -196,7 +198,7 @@ function showKey(found, noteIfMissing) {
   item = found;
   byId("key").hidden = !place.key;
   byId("key-found").hidden = !item;
-  write(byId("key-name"), visible(place.key));
+  write(byId("key-name"), fullName(place.key));
   write(byId("key-note"), item ? "" : noteIfMissing);
   if (!item) {
     return;
@@ -252,7 +254,7 @@ function turn(pages) {
 
 function onSaved(key) {
   const isListed = key === place.key || !mayRead(parentOf(key));
-  finish(`Saved ${brief(key)}.`, isListed ? place.folder : parentOf(key), key);
+  finish(`Saved ${briefName(key)}.`, isListed ? place.folder : parentOf(key), key);
 }
 
 onClick("back", () => turn(starts.slice(0, -1)));

@@ -4,6 +4,7 @@
  */
 
 import {byId, html, sync, write} from "./dom.js";
+import {briefName} from "./names.js";
 import {query, scan} from "./store.js";
 import {brief} from "./values.js";
 import {number} from "./words.js";
@@ -25,9 +26,18 @@ let texts = new Map();
 
 const idOf = item => `${item.version} ${item.key}`;
 
-/* The node walks through all keys with the prefix, so the caller decides when that is cheap enough. */
-export async function findLocks(prefix, options) {
-  const {items, next} = await scan({prefix, leased: true, keys: true, limit: MAX_KEYS, ...options});
+/*
+ * Searches so many pages of leased keys. The node walks through all keys with the prefix, so the caller decides when that is
+ * cheap enough.
+ */
+export async function findLocks(prefix, options, pages = 1) {
+  const items = [];
+  let next = null;
+  do {
+    const page = await scan({prefix, after: next, leased: true, keys: true, limit: MAX_KEYS, ...options});
+    items.push(...page.items);
+    next = page.next;
+  } while (next && --pages > 0);
   const all = new Map();
   for (const item of items) {
     const [, folder, hasPermit, token] = item.key.match(ENTRY) ?? [];
@@ -38,7 +48,7 @@ export async function findLocks(prefix, options) {
   }
   const locks = await Promise.all([...all.values()].slice(0, MAX_LOCKS).map(lock => describe(lock, options)));
   texts = new Map(locks.flatMap(lock => lock.entries).map(entry => [idOf(entry), entry.text]));
-  return {locks, isPartial: Boolean(next) || all.size > MAX_LOCKS};
+  return {locks, total: all.size, isPartial: Boolean(next)};
 }
 
 async function describe({folder, permits, queue}, options) {
@@ -63,7 +73,7 @@ export function showLocks(locks, note) {
   write(byId("locks-note"), note);
   sync(byId("lock-list"), locks, lock => lock.folder,
     ({folder}) => html("li", {},
-      html("a", {href: `#${query({folder})}`}, html("bdi", {}, brief(folder.slice(0, -1)))), html("ol"), html("small")),
+      html("a", {href: `#${query({folder})}`}, html("bdi", {}, briefName(folder.slice(0, -1)))), html("ol"), html("small")),
     (element, {entries, holding, more}) => {
       write(element.lastChild, more > 0 ? `and ${number(more)} more` : "");
       sync(element.children[1], entries, entry => entry.key,
