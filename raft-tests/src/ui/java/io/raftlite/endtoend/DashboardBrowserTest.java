@@ -131,6 +131,7 @@ class DashboardBrowserTest {
                         + ".map(row => [...row.querySelectorAll('td')].map(cell => cell.textContent).join())).size")
                 .equals(1));
         page.evaluate("scrollTo(0, 0)");
+        page.setViewportSize(1366, 768);
         picture(page, "dashboard.png");
     }
 
