@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Transaction;
 import io.raftlite.client.TransactionResult;
 import io.raftlite.client.text.DisplayText;
@@ -67,9 +68,16 @@ final class DelCommand extends Subcommand {
     }
 
     private String lockWarning(String wanted) {
-        List<String> names = context().admin().locks(wanted).stream()
-                .map(lock -> DisplayText.line(KeyLines.key(lock.name())))
-                .toList();
+        List<String> names;
+        try {
+            names = context().admin().locks(wanted).stream()
+                    .map(lock -> DisplayText.line(KeyLines.key(lock.name())))
+                    .toList();
+        } catch (RaftClientException unlisted) {
+            // The listing has values, so a node that is short of memory may refuse it, and still take the delete.
+            return " This may remove locks in use; they could not be listed (" + DisplayText.line(unlisted.code())
+                    + ").";
+        }
         return names.isEmpty()
                 ? ""
                 : " This removes " + DisplayText.count(names.size(), "lock") + " in use, which others can then take: "

@@ -390,4 +390,21 @@ class KeysAndBytesTest {
         assertThat(run("scan", "--prefix", "brief/").lines()).containsExactly("\"brief/a b\"=1", "brief/c=2=3");
         assertThat(run("scan", "a", "--prefix", "b").exitCode).isEqualTo(ExitCode.USAGE);
     }
+
+    @Test
+    void a_delete_works_although_its_locks_cannot_be_listed() {
+        try (Lease lease = client.lease(WAIT)) {
+            // A page ends with a key that is too long for the request of the next one.
+            for (int i = 0; i < 6; i++) {
+                client.transaction()
+                        .set("long/" + i + "k".repeat(20_000), "v".repeat(900_000), lease)
+                        .submit()
+                        .join();
+            }
+
+            assertThat(run(true, "y\n".getBytes(UTF_8), "del", "--prefix", "long/").err)
+                    .contains("may remove locks");
+            assertThat(client.count("long/").join()).isZero();
+        }
+    }
 }
