@@ -39,10 +39,16 @@ final class ImportLimits {
         JsonObject rights = rights(client.adminRequests());
         this.readable = prefixes(rights, "read");
         this.writable = prefixes(rights, "write");
-        List<StatusResponse.Store> stores = storesOfVoters(client);
-        this.heldBytes = stores.isEmpty() ? 0 : stores.get(0).storeBytes();
-        this.isFull = !stores.isEmpty() && stores.stream().allMatch(StatusResponse.Store::memoryFull);
-        this.limitBytes = stores.stream()
+        List<StatusResponse> voters = voters(client);
+        // A follower may not have applied a delete that made room for this import.
+        Optional<StatusResponse.Store> ofLeader = voters.stream()
+                .filter(node -> node.role().equals("leader"))
+                .max(Comparator.comparingLong(StatusResponse::appliedIndex))
+                .flatMap(StatusResponse::store);
+        this.heldBytes = ofLeader.map(StatusResponse.Store::storeBytes).orElse(0L);
+        this.isFull = ofLeader.filter(StatusResponse.Store::memoryFull).isPresent();
+        this.limitBytes = voters.stream()
+                .flatMap(node -> node.store().stream())
                 .flatMapToLong(store -> store.storeLimitBytes().stream())
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -52,8 +58,8 @@ final class ImportLimits {
         try {
             return cluster.call(ClientRequest.get("/api/v1/rights"));
         } catch (Refused refused) {
-            // Nodes before release 1.6 lack the route.
-            if (refused.code().equals("no-such-path")) {
+            // Nodes before release 1.6 lack the route, and a proxy may not pass it.
+            if (refused.code().equals("no-such-path") || refused.code().equals("no-node")) {
                 return new JsonObject();
             }
             throw refused;
@@ -73,8 +79,7 @@ final class ImportLimits {
                 .toList();
     }
 
-    /** Returns the most recent store first. */
-    private static List<StatusResponse.Store> storesOfVoters(RaftClient client) {
+    private static List<StatusResponse> voters(RaftClient client) {
         List<CompletableFuture<StatusResponse>> nodes =
                 NodeStatuses.reachable(StatusCollector.status(client.adminRequests())).stream()
                         .map(node -> client.cluster.status(node.url()))
@@ -83,8 +88,6 @@ final class ImportLimits {
                 .map(ClientFutures::await)
                 .filter(node -> node.members().stream()
                         .anyMatch(member -> member.self() && member.kind().equals("voter")))
-                .sorted(Comparator.comparingLong(StatusResponse::appliedIndex).reversed())
-                .flatMap(node -> node.store().stream())
                 .toList();
     }
 

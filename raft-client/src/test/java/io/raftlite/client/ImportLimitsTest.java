@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports into a store of 10,000 bytes, of which the key {@code a} takes 6,000. */
 class ImportLimitsTest {
@@ -26,13 +28,17 @@ class ImportLimitsTest {
     }
 
     private void serve(String kind, boolean isFull) {
+        serve("leader", kind, isFull, FakeNode.problem(404, "no-such-path", "not-applied", false));
+    }
+
+    private void serve(String role, String kind, boolean isFull, Response rights) {
         String status = """
-            {"id":"A","name":"A","url":"%1$s","role":"leader","term":1,"leader":{"id":"A"},
+            {"id":"A","name":"A","url":"%1$s","role":"%4$s","term":1,"leader":{"id":"A"},
              "memoryFull":%3$s,"storeBytes":6000,"storeLimitBytes":10000,
              "members":[{"id":"A","name":"A","url":"%1$s","kind":"%2$s","self":true,"leader":true}]}
-            """.formatted(node.url(), kind, isFull);
+            """.formatted(node.url(), kind, isFull, role);
         node.on("/api/v1/status", new Response(200, status))
-                .on("/api/v1/rights", FakeNode.problem(404, "no-such-path", "not-applied", false))
+                .on("/api/v1/rights", rights)
                 .on("/api/v1/kv", new Response(200, "{\"items\":[" + line("a", 6_000) + "]}"));
     }
 
@@ -86,5 +92,21 @@ class ImportLimitsTest {
         serve("learner", true);
 
         assertThat(run(keys.dryRun(), line("b", 20_000)).created()).isOne();
+    }
+
+    @Test
+    void a_follower_sets_a_limit_but_its_size_may_be_from_before_a_delete() throws IOException {
+        serve("follower", "voter", true, new Response(200, "{\"read\":[\"b\"],\"write\":[\"b\"]}"));
+
+        assertThat(run(keys.dryRun(), line("b", 8_000)).created()).isOne();
+        assertThatThrownBy(() -> run(keys, line("b", 10_001))).hasMessageContaining("do not fit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {403, 404})
+    void a_proxy_need_not_pass_the_route_for_rights(int status) throws IOException {
+        serve("leader", "voter", false, new Response(status, "<html>nginx</html>"));
+
+        assertThat(run(keys.dryRun(), line("b", 200)).created()).isOne();
     }
 }
