@@ -16,7 +16,6 @@ import io.raftlite.node.members.LocalMember;
 import io.raftlite.node.members.MemberRegistration;
 import io.raftlite.node.recovery.RecoverableGroup;
 import io.raftlite.node.storage.DamagedDataException;
-import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.LogGrowth;
 import io.raftlite.node.threads.SerialTask;
 import java.net.URI;
@@ -46,6 +45,18 @@ final class GroupTasks {
         this.lifecycle = group.lifecycle();
     }
 
+    /** Lets the log grow. Call it first, because the replay has begun. */
+    void growLog() {
+        if (config.settings().allowsLongLog() && data.directory().isPresent()) {
+            LogGrowth growth = LogGrowth.of(
+                    data.directory().get().log(),
+                    host.diskBudget()::isAmple,
+                    config.settings().snapshotBytes(),
+                    engine::allowLongLog);
+            group.everySecond("the check of its disk space", growth::isDue, growth::check);
+        }
+    }
+
     void start(LocalMember member, NodeBackups backups, Optional<BackupSchedule> schedule) {
         registerWithHost();
         var unusedCopy = engine.transport().copied().thenAccept(this::haltAsCopy);
@@ -57,9 +68,6 @@ final class GroupTasks {
         checkMembership(member);
         if (!config.settings().checkData().isZero()) {
             checkData(member);
-        }
-        if (config.settings().allowsLongLog()) {
-            data.directory().ifPresent(this::growLog);
         }
     }
 
@@ -96,12 +104,6 @@ final class GroupTasks {
         ConsistencyMonitor monitor =
                 new ConsistencyMonitor(member, config.settings().checkData(), group::digest, this::haltForWrongData);
         group.everySecond("the check of its data", () -> monitor.isDue() && isReady(), monitor::check);
-    }
-
-    private void growLog(DataDirectory directory) {
-        LogGrowth growth = LogGrowth.of(
-                directory.log(), host.diskBudget()::isAmple, config.settings().snapshotBytes(), engine::allowLongLog);
-        group.everySecond("the check of its disk space", growth::isDue, growth::check);
     }
 
     private boolean isReady() {

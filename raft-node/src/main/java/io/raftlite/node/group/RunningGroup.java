@@ -245,9 +245,11 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         RunningGroup group = new RunningGroup(host, config, budgets, data, commandVersion, isFromBackup);
         boolean isStarted = false;
         try {
+            GroupTasks tasks = new GroupTasks(group, data);
+            tasks.growLog();
             group.handler = new NodeHandler(
                     group, config, host.security(), group.engine, group.callContext, api -> web.apply(group.node, api));
-            new GroupTasks(group, data).start(group.member, group.backups, group.schedule);
+            tasks.start(group.member, group.backups, group.schedule);
             isStarted = true;
             return group;
         } finally {

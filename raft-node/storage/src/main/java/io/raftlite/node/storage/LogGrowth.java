@@ -30,14 +30,19 @@ public final class LogGrowth {
     }
 
     /**
-     * Creates the check for a log.
+     * Creates the check for a log, and runs it once. Otherwise the replay of a long log would make snapshots due.
      *
      * @param usualBytes the size that the log reaches anyway
      * @param allow gets the size to which the log may grow, or 0. A log that is too long then must make a snapshot due
      */
     public static LogGrowth of(WriteAheadLog log, BooleanSupplier isDiskAmple, long usualBytes, LongConsumer allow) {
         LongConsumer keepFiles = log::expectLongLog;
-        return new LogGrowth(log.snapshots()::savedBytes, isDiskAmple, usualBytes, keepFiles.andThen(allow));
+        LogGrowth growth =
+                new LogGrowth(log.snapshots()::latestBytes, isDiskAmple, usualBytes, keepFiles.andThen(allow));
+        if (growth.isDue()) {
+            growth.check();
+        }
+        return growth;
     }
 
     public boolean isDue() {

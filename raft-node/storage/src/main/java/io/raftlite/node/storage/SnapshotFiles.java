@@ -54,7 +54,7 @@ public final class SnapshotFiles {
     private volatile EntryId latest;
     private EntryId lastSent = EntryId.ZERO;
     private long received;
-    private volatile long savedBytes;
+    private volatile long latestBytes;
     private volatile long longLogBytes;
     private volatile SnapshotFormat.@Nullable Writer saving;
     private volatile Throttle throttle = bytes -> {};
@@ -119,13 +119,13 @@ public final class SnapshotFiles {
             // ones.
         }
         neededBytes = 0;
-        savedBytes = size;
+        latestBytes = size;
         return size;
     }
 
-    /** Returns the size of the last snapshot that this process has saved; 0 if there is none. */
-    long savedBytes() {
-        return savedBytes;
+    /** Returns the size of the last snapshot that was saved, installed, or found at the start; 0 if there is none. */
+    long latestBytes() {
+        return latestBytes;
     }
 
     /** Sets how far the log may grow beyond its usual size before the next snapshot; by default 0. */
@@ -135,7 +135,7 @@ public final class SnapshotFiles {
 
     /** Returns the size to which the log may grow until the next snapshot is written, unless that is very small. */
     long expectedLogBytes() {
-        return savedBytes + longLogBytes;
+        return latestBytes + longLogBytes;
     }
 
     private void recordIfFull(Throwable failure, long writtenBytes) {
@@ -172,7 +172,10 @@ public final class SnapshotFiles {
      * it. Must be called before this is reported, because the state machine may then open it at once. Deletes nothing
      * yet.
      */
-    synchronized void installed(EntryId last) {
+    synchronized void installed(EntryId last) throws IOException {
+        if (last.index() >= latest.index()) {
+            latestBytes = sizeBytes(last);
+        }
         unopened.add(last);
         advanceTo(last);
     }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,20 @@ class SpareFilesTest {
         }
 
         assertThat(disk.list()).filteredOn(name -> name.startsWith("wal-used-")).hasSize(5);
+    }
+
+    @Test
+    void a_long_log_is_allowed_from_the_start_of_its_replay() throws IOException {
+        long sizeBytes = logOfTwentySegments()
+                .snapshots()
+                .save(new SnapshotMeta(new EntryId(2, 1), 0, 0, MEMBERS), out -> out.write(new byte[SEGMENT_BYTES]));
+        AtomicLong allowedBytes = new AtomicLong();
+
+        try (WriteAheadLog log = new WriteAheadLog("A", Logs.recover(disk, 1, MEMBERS, SEGMENT_BYTES, 0), null)) {
+            LogGrowth.of(log, () -> true, SEGMENT_BYTES, allowedBytes::set);
+        }
+
+        assertThat(allowedBytes).hasValue(6 * sizeBytes);
     }
 
     private LogRecovery.Result logOfTwentySegments() throws IOException {
