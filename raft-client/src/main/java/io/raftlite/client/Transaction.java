@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Reads return what was there before the transaction; then the other steps are done in order. A transaction has at
  * most 1,000 conditions and steps, and 1 MiB. Methods throw {@link RaftClientException.InvalidCommand} for an empty key. Not thread-safe.
  *
- * <p>A binary value, a key that is not one word without {@code =}, and a delete by prefix raise the store to version 4, from which there is
+ * <p>A binary value, a key that is not one word without {@code =}, and a delete by prefix raise an older store to version 4, from which there is
  * no way back to release 1.5. While a member is older or down, that fails with {@link RaftClientException.Refused} and the code {@code conflict}.
  */
 public final class Transaction {

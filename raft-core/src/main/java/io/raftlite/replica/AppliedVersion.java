@@ -64,14 +64,18 @@ final class AppliedVersion {
         risenTo = version;
     }
 
-    /** Takes the version in the head of a snapshot; throws like {@link #risesWith}. */
-    void restored(SnapshotMeta snapshot, int version) {
+    /**
+     * Takes the version in the head of a snapshot; throws like {@link #risesWith}.
+     *
+     * @param isInitial whether a new group is known to begin with this snapshot
+     */
+    void restored(SnapshotMeta snapshot, int version, boolean isInitial) {
         if (version != VersionEntry.NONE) {
             requireKnown(version);
         }
         risenTo = version;
         // The first snapshot of an empty log has no time, its index as its term, and the initial configuration.
-        hasCommands = snapshot.timeMillis() > 0
+        hasCommands = (snapshot.timeMillis() > 0 && !isInitial)
                 || snapshot.index() != snapshot.last().term()
                 || snapshot.configurationIndex() > 0
                 || snapshot.configuration().recoveries() > 0;

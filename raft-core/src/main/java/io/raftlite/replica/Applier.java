@@ -444,7 +444,7 @@ final class Applier {
         RecentKeys recent = new RecentKeys();
         try (DataInputStream in = new DataInputStream(content)) {
             SnapshotHead head = SnapshotHead.readFrom(in);
-            version.restored(snapshot, head.version());
+            version.restored(snapshot, head.version(), observer.foundsAt(snapshot.index()));
             if (head.isReference()) {
                 database.orElseThrow(() -> new IOException("its state is in the database of a DurableStateMachine,"
                                 + " and this program has another state machine; start the program that wrote it"))

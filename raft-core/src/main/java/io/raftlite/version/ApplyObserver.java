@@ -12,6 +12,11 @@ public interface ApplyObserver {
         return 0;
     }
 
+    /** Returns whether this run founds a new group with the snapshot of an index, so that no command of its log is in there. */
+    default boolean foundsAt(long index) {
+        return false;
+    }
+
     /** Returns whether an applied entry is beyond suspicion, so that a snapshot should replace it. */
     default boolean hasPassed(long index) {
         return true;

@@ -31,7 +31,7 @@ public final class ProgramGuard implements ApplyObserver {
      * What a member starts with.
      *
      * @param store empty if nothing is kept
-     * @param firstIndex the first index of a log that begins with the empty state; 0 if this log is known to begin with a backup
+     * @param firstIndex the first index of a log that counts as new; 0 if this log begins with a backup, and keeps its version
      */
     public record Start(
             Program program,
@@ -86,6 +86,7 @@ public final class ProgramGuard implements ApplyObserver {
     private final long endIndex;
     private final long heldUntil;
     private final boolean isRollback;
+    private final boolean founds;
     private Predicate<ByteBuffer> isIgnored = command -> false;
 
     /** The last run, if the replay of this log leads to its end. */
@@ -123,7 +124,7 @@ public final class ProgramGuard implements ApplyObserver {
         this.storedRun = start.lastRun;
         this.sumsResults = store.isPresent() && !hasDatabase;
         this.baseIndex = log.base().index();
-        boolean founds = !config.joined() && isUnused(log, start.firstIndex);
+        this.founds = !config.joined() && isUnused(log, start.firstIndex);
         int latestBefore = start.before.latest() > 0
                 ? start.before.latest()
                 : start.lastRun.map(RunRecord::latest).orElse(0);
@@ -198,9 +199,14 @@ public final class ProgramGuard implements ApplyObserver {
         isIgnored = commands;
     }
 
-    /** Returns whether this release has founded the log, with the empty state. */
+    /** Returns whether this release has founded the log as that of a new group. */
     public boolean isNewGroup() {
         return program.latest() > 0 && record.foundedWith() == program.latest();
+    }
+
+    @Override
+    public boolean foundsAt(long index) {
+        return founds && index == baseIndex;
     }
 
     public AddedCommands addedCommands() {

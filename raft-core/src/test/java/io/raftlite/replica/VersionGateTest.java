@@ -257,7 +257,7 @@ class VersionGateTest {
         assertThat(upgraded(false).takeSnapshot()).isCompleted();
         AppliedVersion ofFounder = new AppliedVersion(Optional.of(new Versions(1, 3)));
 
-        ofFounder.restored(storage.recover(MEMBERS).base(), 0);
+        ofFounder.restored(storage.recover(MEMBERS).base(), 0, false);
 
         assertThat(ofFounder.hasCommands()).isTrue();
     }

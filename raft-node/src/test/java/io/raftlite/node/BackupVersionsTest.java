@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.kv.CommandKind;
+import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
@@ -134,6 +135,9 @@ class BackupVersionsTest {
     @Test
     void a_check_finds_a_command_at_which_a_program_without_versions_would_halt() throws Exception {
         NodeConfig config = alone("A").build();
+        try (RaftNode node = RaftNode.start(config, new KeyValueMachine())) {
+            node.submit(ByteBuffer.wrap(new byte[] {'x'})).get(1, MINUTES);
+        }
         try (RaftNode node = RaftNode.start(config)) {
             node.submit(ByteBuffer.wrap(new byte[] {'x'})).get(1, MINUTES);
             int unknown = CommandKind.VERSIONS.latest() + 1;

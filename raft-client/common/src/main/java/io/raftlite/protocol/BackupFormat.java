@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   catalog=LOG@INDEX      the log of the node's catalog, and how far the node had applied it
  *   recoveries=N, incarnations=N,N   connect a log with its past
  *   keys=BASE64URL         16 bytes for each recent idempotency key, for a log that begins with this backup
- *   version=N              the version of the state, once its group has risen
+ *   version=N              the version of the state, once its group has risen; a store omits it while its data fits version 3
  *   empty=true             the log has had no command
  * </pre>
  *

@@ -70,7 +70,7 @@ public record BackupHeader(String clusterName, String origin) {
                         + "', or to this one before a recovery";
     }
 
-    /** Returns the version of the state; 0 if its group has never risen. */
+    /** Returns the version of the state; 0 stands for the version of existing data. */
     public int version() {
         return fields().version();
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param catalogIndex how far the node had applied the catalog
  * @param incarnations of the members' disks, which no other log has, and which a recovery keeps
  * @param isEmpty whether the log has had no command
- * @param version the version of the state; 0 if its group has never risen
+ * @param version the version of the state; 0 stands for the version of existing data
  */
 public record BackupOrigin(
         String cluster,

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * @param isComplete whether all members have responded
  */
 public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
+    private static final String STORE_LIMITS =
+            "; until it rises, the store refuses binary values, keys with white space or =,"
+                    + " and deletes by prefix whenever a member is down";
 
     public static GroupVersions of(ClusterStatus status, List<StatusReport> all) {
         List<NodeStatus> members = NodeStatuses.unremoved(status).stream()
@@ -56,12 +59,11 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
         return declared().anyMatch(VersionInfo::risen);
     }
 
-    /** Returns whether the program has more than one version, so that people need to see them. */
+    /** Returns whether the program has more than one version, so that people need to see them. Those of a store matter only while members differ. */
     public boolean areSeveral() {
-        return hasRisen() || (latest() > inForce() && (!isStore() || doMembersDiffer()));
+        return (hasRisen() || latest() > inForce()) && (!isStore() || doMembersDiffer());
     }
 
-    /** A store rises when a write needs it. Until then it can be rolled back, so nobody is advised to raise it. */
     private boolean isStore() {
         return reports.stream().anyMatch(report -> report.response().store().isPresent());
     }
@@ -92,7 +94,7 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
 
     /** @param upgrade how to raise the version */
     List<Finding> findings(Advice upgrade) {
-        if (!areSeveral()) {
+        if (!hasRisen() && latest() <= inForce()) {
             return List.of();
         }
         List<Finding> findings = new ArrayList<>();
@@ -118,11 +120,13 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
                     latest() > inForce()
                             ? "finish the upgrade, or go back, one node at a time"
                             : "finish the upgrade"));
-        } else if (isComplete && latest() > inForce() && findings.isEmpty() && !isStore()) {
+        } else if (isComplete && latest() > inForce() && findings.isEmpty()) {
             findings.add(Findings.of(
                     false,
-                    inForce + ", while every member knows version " + latest(),
-                    Advice.of("once you trust this release, ", raise)));
+                    inForce + ", while every member knows version " + latest() + (isStore() ? STORE_LIMITS : ""),
+                    isStore()
+                            ? Advice.of("raise it, which ends the way back to release 1.5: ", upgrade)
+                            : Advice.of("once you trust this release, ", raise)));
         }
         return findings;
     }

@@ -671,6 +671,30 @@ class AdminCommandsTest {
     }
 
     @Test
+    void doctor_only_remarks_that_an_older_store_can_rise() {
+        String store = "'store':{},'versions':{'inForce':3,'existing':3,'latest':4}";
+        report(store, store);
+
+        run("members");
+        run("doctor");
+
+        assertThat(out.toString())
+                .contains("remark: version 3 is in force", "whenever a member is down", "raft-client members upgrade")
+                .doesNotContain("KNOWS");
+    }
+
+    @Test
+    void members_and_doctor_show_no_version_of_a_new_store() {
+        String store = "'store':{},'versions':{'inForce':4,'existing':3,'latest':4,'risen':true}";
+        report(store, store);
+
+        run("members");
+        run("doctor");
+
+        assertThat(out.toString()).doesNotContain("KNOWS", "in force");
+    }
+
+    @Test
     void doctor_names_a_timer_that_waits_and_a_member_that_has_halted_for_its_version() {
         report(
                 "'versions':{'inForce':2,'existing':1,'latest':3,'risen':true,'neededByTimer':3}",

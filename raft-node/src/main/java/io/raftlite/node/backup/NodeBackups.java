@@ -50,6 +50,7 @@ import org.slf4j.LoggerFactory;
 
 /** Connects the backups of a running node with its cluster and its state machine. */
 public final class NodeBackups implements Backups.Source, RestoreSubmitter {
+    /** @param version {@link VersionEntry#NONE} if the backup need not name it */
     private record StateAt(long index, int version, Snapshot state) {}
 
     private static final Logger logger = LoggerFactory.getLogger(NodeBackups.class);
@@ -136,7 +137,9 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                 throw Calls.reason(failure);
             }
             String origin = Backup.origin(
-                    identity() + (isNamed(at.version) ? " version=" + at.version : "") + BackupHeader.keysField(keys),
+                    identity()
+                            + (at.version != VersionEntry.NONE && isNamed(at.version) ? " version=" + at.version : "")
+                            + BackupHeader.keysField(keys),
                     node.status().logId(),
                     Instant.now(),
                     logTimeMillis.getAsLong(),
@@ -183,7 +186,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         // A read that has timed out may still run, before or after the one that repeats it.
         AtomicReference<Optional<StateAt>> slot = new AtomicReference<>(Optional.of(new StateAt(0, 0, out -> {})));
         ByteBuffer query = machine.taskQuery(() -> {
-            StateAt now = new StateAt(0, restorable.stateVersion(), RestorableMachine.captured(application));
+            StateAt now = new StateAt(0, versionOfState(), RestorableMachine.captured(application));
             slot.getAndUpdate(open -> open.map(earlier -> now))
                     .orElse(now)
                     .state
@@ -198,6 +201,13 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             }
             return new StateAt(applied.index(), last.version, last.state);
         });
+    }
+
+    /** Tools of release 1.5 read only format 1, in which release 1.6 refuses a version. So a store names one only if its data needs it. */
+    private int versionOfState() {
+        return application instanceof SelfRestoringMachine own && own.fitsExistingVersion()
+                ? VersionEntry.NONE
+                : restorable.stateVersion();
     }
 
     /**

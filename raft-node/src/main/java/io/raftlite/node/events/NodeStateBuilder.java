@@ -143,10 +143,8 @@ final class NodeStateBuilder {
     private JsonBuilder describe() {
         List<Member> members = status.configuration().members();
         VersionInfo versions = report.versions().orElse(VersionInfo.NONE);
-        // A store rises when a write needs it, so its versions matter only afterwards. The verdict says if members
-        // differ.
-        boolean showsVersions =
-                versions.latest() > 0 && (versions.risen() || report.store().isEmpty());
+        // Users of a store have no versions of their own to follow. The verdict says if members differ.
+        boolean showsVersions = versions.latest() > 0 && report.store().isEmpty();
         return new JsonBuilder()
                 .put("node", report.name())
                 .put("id", status.self().value())

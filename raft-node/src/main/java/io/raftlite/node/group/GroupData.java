@@ -1,5 +1,6 @@
 package io.raftlite.node.group;
 
+import io.raftlite.EntryId;
 import io.raftlite.driver.MemberAssembly;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -58,6 +59,15 @@ record GroupData(
         Optional<ProgramStore> store =
                 isOwn ? Optional.empty() : DiskStorage.of(directory).programStore();
         start = directory.isNew() ? ProgramGuard.Start.unrecorded(program, firstIndex) : start;
+        if (machine instanceof StoreReport
+                && (isFromBackup(given) || config.settings().restore().isPresent())) {
+            // The backup of a store may lack its version, so the store counts as new. An entry raises it,
+            // because founders of release 1.6 must write the same first snapshot.
+            EntryId base = directory.log().recovered().base().last();
+            if (base.index() > 0 && base.index() == base.term()) {
+                start = ProgramGuard.Start.unrecorded(program, base.index() + 1);
+            }
+        }
         return new GroupData(directory.birth(), Optional.of(directory), driven, database, start.storingIn(store));
     }
 

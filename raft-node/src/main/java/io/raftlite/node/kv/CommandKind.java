@@ -25,9 +25,9 @@ public enum CommandKind {
     /** A transaction with binary values, any text as a key, or a delete by prefix. */
     EXTENDED_TRANSACTION(StoreTransaction.EXTENDED_KIND, 4, 1);
 
-    /** The versions of the store. Release 1.5 has version 3. A new store does not rise by itself, so that it can be rolled back. */
+    /** The versions of the store. Release 1.5 has version 3. A new store rises at once, because a later rise needs every member. */
     public static final Versions VERSIONS = new Versions(
-            3, Stream.of(values()).mapToInt(CommandKind::version).max().orElseThrow(), false);
+            3, Stream.of(values()).mapToInt(CommandKind::version).max().orElseThrow());
 
     /** The highest level in a snapshot. */
     static final int LATEST_STATE_LEVEL = 2;

@@ -28,6 +28,7 @@ final class ItemTree implements Iterable<byte[]> {
     private TreeNode root = new TreeNode(true, 0);
     private long size;
     private long binaryItems;
+    private long extendedKeys;
     private long footprint;
     private long heapBytes;
 
@@ -43,6 +44,11 @@ final class ItemTree implements Iterable<byte[]> {
     /** Returns the memory that the items and nodes take at this member. */
     long heapBytes() {
         return heapBytes;
+    }
+
+    /** Returns whether a value is binary, or a key {@linkplain PackedItem#hasExtendedKey extended}. */
+    boolean isExtended() {
+        return binaryItems > 0 || extendedKeys > 0;
     }
 
     /** Returns the items as they are now. Until the view is closed, each change allocates. */
@@ -124,6 +130,7 @@ final class ItemTree implements Iterable<byte[]> {
         if (slot < 0) {
             node.insert(-slot - 1, item, null);
             size++;
+            extendedKeys += PackedItem.hasExtendedKey(item) ? 1 : 0;
             heapBytes += MemoryFootprint.ofArray(item);
             return;
         }
@@ -175,6 +182,7 @@ final class ItemTree implements Iterable<byte[]> {
             root = root.child(0);
         }
         size--;
+        extendedKeys -= PackedItem.hasExtendedKey(old) ? 1 : 0;
         addToSums(old, -1);
         heapBytes -= MemoryFootprint.ofArray(old);
         return old;

@@ -254,6 +254,11 @@ public final class KeyValueMachine implements StateMachine {
         return Math.max(keys.footprint() + loaded.footprint(), keys.heapBytes() + loaded.heapBytes());
     }
 
+    /** Returns whether a key or a value needs version 4. */
+    public boolean isExtended() {
+        return keys.isExtended();
+    }
+
     /** Returns the number of leases, including those of keys with a TTL. */
     public long leases() {
         return keys.leases().count();

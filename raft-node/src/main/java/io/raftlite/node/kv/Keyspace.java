@@ -315,4 +315,9 @@ final class Keyspace {
         leases.attach(value.lease(), key);
         items.put(PackedItem.of(key, value));
     }
+
+    /** See {@link ItemTree#isExtended}. */
+    boolean isExtended() {
+        return items.isExtended();
+    }
 }

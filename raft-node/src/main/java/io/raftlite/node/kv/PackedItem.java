@@ -2,6 +2,7 @@ package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.MemoryFootprint;
+import io.raftlite.protocol.StoreTransaction;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -178,6 +179,17 @@ final class PackedItem {
 
     static boolean isBinary(byte[] item) {
         return (getInt(item, KEY_LENGTH_AT) & IS_BINARY) != 0;
+    }
+
+    /** Returns whether the key has white space or {@code =}. Most keys need not be decoded for that. */
+    static boolean hasExtendedKey(byte[] item) {
+        for (int i = valueAt(item) - 1; i >= KEY_AT; i--) {
+            // Bytes beyond ASCII are negative.
+            if (item[i] <= ' ' || item[i] == '=') {
+                return !StoreTransaction.isTextCommandKey(key(item));
+            }
+        }
+        return false;
     }
 
     static long version(byte[] item) {

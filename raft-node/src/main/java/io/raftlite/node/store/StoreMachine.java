@@ -41,6 +41,7 @@ final class StoreMachine extends ForwardingMachine implements StoreReport, SelfR
     private final KeyValueMachine machine;
     private final MemoryBudgets memoryBudgets;
     private final StoreBudgets budgets;
+    private final Versions versions;
     private final StoreCapacity capacity;
     private final KeyReadCounts reads = new KeyReadCounts();
     private final AtomicLong keys = new AtomicLong();
@@ -52,16 +53,18 @@ final class StoreMachine extends ForwardingMachine implements StoreReport, SelfR
     private volatile long replacedIndex;
 
     StoreMachine(StoreCapacity capacity, ChangeHistory history, StoreBudgets budgets, MemoryBudgets memoryBudgets) {
-        this(new KeyValueMachine(history), capacity, history, budgets, memoryBudgets);
+        this(new KeyValueMachine(history), capacity, history, budgets, memoryBudgets, CommandKind.VERSIONS);
     }
 
-    private StoreMachine(
+    StoreMachine(
             KeyValueMachine machine,
             StoreCapacity capacity,
             ChangeHistory history,
             StoreBudgets budgets,
-            MemoryBudgets memoryBudgets) {
+            MemoryBudgets memoryBudgets,
+            Versions versions) {
         super(machine);
+        this.versions = versions;
         this.budgets = budgets;
         this.memoryBudgets = memoryBudgets;
         this.capacity = capacity;
@@ -228,6 +231,11 @@ final class StoreMachine extends ForwardingMachine implements StoreReport, SelfR
         return machine.restoreIndex();
     }
 
+    @Override
+    public boolean fitsExistingVersion() {
+        return !machine.isExtended();
+    }
+
     /** Restores a backup. Its keys get new versions from this log, and leased keys stay. */
     @Override
     public long restore(Path file) throws IOException {
@@ -256,7 +264,7 @@ final class StoreMachine extends ForwardingMachine implements StoreReport, SelfR
 
     @Override
     public Optional<Versions> declaredVersions() {
-        return Optional.of(CommandKind.VERSIONS);
+        return Optional.of(versions);
     }
 
     @Override

@@ -120,7 +120,7 @@ class KeyValueMachineTest {
 
         assertThat(restored.level()).isEqualTo(machine.level());
         assertThat(CommandKind.versionNeededBy(command)).isEqualTo(kind == CommandKind.EXTENDED_TRANSACTION ? 4 : 3);
-        assertThat(CommandKind.VERSIONS).isEqualTo(new Versions(3, 4, false));
+        assertThat(CommandKind.VERSIONS).isEqualTo(new Versions(3, 4, true));
     }
 
     @Test

@@ -472,7 +472,7 @@ class AccessTest {
     @Test
     void a_reader_cannot_raise_the_version_of_the_store() throws Exception {
         String read = "{\"then\":[{\"get\":\"a b\"}]}";
-        try (RaftNode fresh = KeyValueNode.start(Flags.config(flags("D", FreePorts.next(), 0)))) {
+        try (RaftNode fresh = OneNode.startNode(Flags.config(flags("D", FreePorts.next(), 0)), Machines.atVersion3())) {
             fresh.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
 
             assertThat(outcome(send(fresh, "read", "POST", "/api/v1/txn", read)))

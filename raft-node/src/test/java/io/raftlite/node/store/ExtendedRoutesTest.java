@@ -10,10 +10,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import io.raftlite.http.ByteBudget;
+import io.raftlite.protocol.BackupFormat;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Bytes, any text as a key, listings, the delete by prefix and the export, over HTTP. */
 class ExtendedRoutesTest {
@@ -101,7 +105,7 @@ class ExtendedRoutesTest {
     @Test
     void text_and_reads_do_not_raise_the_version_but_a_backup_with_bytes_does() throws Exception {
         setBytes("backup/a%20b");
-        try (OneNode other = OneNode.start()) {
+        try (OneNode other = OneNode.atVersion3()) {
             good(other.send("PUT", "/api/v1/kv/k?binary=true", "\u00fc"));
             good(other.send("POST", "/api/v1/kv/k?ttl=1h", "{\"base64\":\"w7w=\"}"));
             good(other.send("POST", "/api/v1/txn?binary=true", "{\"then\":[{\"get\":\"k\"},{\"delete\":\"k\"}]}"));
@@ -120,15 +124,61 @@ class ExtendedRoutesTest {
     }
 
     @Test
-    void the_dashboard_names_the_version_of_a_store_only_after_a_rise() throws Exception {
+    void a_new_store_takes_any_key_while_a_member_is_down() throws Exception {
         try (OneNode other = OneNode.start()) {
-            assertThat(firstEvent(other, "the only node is up to date")).isNotEmpty();
-            assertThat(firstEvent(other, "lastIndex")).doesNotContain("knowsVersion");
+            good(other.submit("SET k=v"));
+            addAbsentMember(other);
 
             good(other.send("PUT", "/api/v1/kv/a%20b", "v"));
 
-            assertThat(firstEvent(other, "knowsVersion")).contains("\"versionInForce\":4");
+            assertThat(firstEvent(other, "lastIndex")).isNotEmpty().doesNotContain("knowsVersion");
         }
+    }
+
+    @Test
+    void a_backup_names_version_4_only_while_its_data_needs_it(@TempDir Path files) throws Exception {
+        try (OneNode other = OneNode.start()) {
+            good(other.send("PUT", "/api/v1/kv/%C3%BC", "a b=c"));
+            for (String key : List.of("a%20b", "a%3Db", "a%E3%80%80b", "bytes")) {
+                String value = key.equals("bytes") ? "{\"base64\":\"/wDD\"}" : "{\"value\":\"v\"}";
+                good(other.send("POST", "/api/v1/kv/" + key, value));
+                good(other.send("POST", "/api/v1/kv/" + key, value));
+                good(other.restore("?force=true", other.backup()));
+                assertThat(BackupFormat.verify(backup(other, files)).version())
+                        .as(key)
+                        .isEqualTo(4);
+
+                good(other.send("DELETE", "/api/v1/kv/" + key + "?binary=true", ""));
+
+                assertThat(BackupFormat.verify(backup(other, files)).version())
+                        .as(key)
+                        .isZero();
+            }
+        }
+    }
+
+    @Test
+    void a_store_that_begins_with_a_backup_of_text_rises_too(@TempDir Path files) throws Exception {
+        Path file;
+        try (OneNode lost = OneNode.start()) {
+            good(lost.submit("SET k=v"));
+            file = backup(lost, files);
+        }
+
+        try (OneNode other = OneNode.start(
+                OneNode.onDisk(files.resolve("data")).restore(file).build())) {
+            assertThat(other.submit("DEL k").body()).contains("\"result\":\"1\"");
+            assertThat(version(other)).isEqualTo(4);
+        }
+    }
+
+    private static Path backup(OneNode of, Path directory) throws Exception {
+        return Files.write(directory.resolve("backup"), of.backup());
+    }
+
+    private static void addAbsentMember(OneNode to) throws Exception {
+        String absent = "{'change':'add','id':'Z','voter':false,'url':'http://127.0.0.1:" + OneNode.closedPort() + "'}";
+        good(to.send("POST", "/api/v1/members", absent.replace('\'', '"')));
     }
 
     private static String firstEvent(OneNode of, String part) throws Exception {
@@ -152,10 +202,8 @@ class ExtendedRoutesTest {
     @Test
     void a_restore_that_cannot_raise_the_version_points_to_the_members() throws Exception {
         setBytes("backup/bytes");
-        try (OneNode other = OneNode.start()) {
-            String absent =
-                    "{'change':'add','id':'Z','voter':false,'url':'http://127.0.0.1:" + OneNode.closedPort() + "'}";
-            good(other.send("POST", "/api/v1/members", absent.replace('\'', '"')));
+        try (OneNode other = OneNode.atVersion3()) {
+            addAbsentMember(other);
 
             HttpResponse<String> refused = other.restore("?force=true", node.backup());
 

@@ -1,7 +1,9 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.replica.Versions;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Creates stores that share no budget with others. */
@@ -16,5 +18,17 @@ final class Machines {
 
     static StoreMachine of(StoreCapacity room, ChangeHistory history) {
         return new StoreMachine(room, history, new StoreBudgets(), MemoryBudgets.ofHeap());
+    }
+
+    /** Returns a store that begins at version 3, like one that release 1.6 has founded. */
+    static StoreMachine atVersion3() {
+        ChangeHistory history = new ChangeHistory(HistoryBudget.ofHeap());
+        return new StoreMachine(
+                new KeyValueMachine(history),
+                new StoreCapacity("A", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()),
+                history,
+                new StoreBudgets(),
+                MemoryBudgets.ofHeap(),
+                new Versions(3, 4, false));
     }
 }

@@ -112,6 +112,22 @@ public final class OneNode implements AutoCloseable {
         return lead(startNode(config, machine), machine);
     }
 
+    static OneNode atVersion3() throws Exception {
+        return atVersion3(Starter.COMMAND_LINE.config("raft"));
+    }
+
+    static OneNode atVersion3(NodeConfig config) throws Exception {
+        StoreMachine machine = Machines.atVersion3();
+        return lead(startNode(config, machine), machine);
+    }
+
+    static NodeConfig.Builder onDisk(Path data) {
+        return NodeConfig.builder("raft", "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
+                .data(data)
+                .heartbeat(Duration.ofMillis(20))
+                .electionTimeout(Duration.ofMillis(100));
+    }
+
     /** Starts a node without the store's routes and background work. */
     static OneNode withoutPages() throws Exception {
         StoreMachine machine = Machines.named("A");

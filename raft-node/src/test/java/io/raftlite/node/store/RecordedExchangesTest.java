@@ -26,7 +26,8 @@ class RecordedExchangesTest {
 
     @Test
     void each_request_of_release_1_0_gets_the_same_response_as_then() throws Exception {
-        try (OneNode node = OneNode.start()) {
+        // The entry of a rise would shift the recorded indexes.
+        try (OneNode node = OneNode.atVersion3()) {
             String host = node.node().config().advertise().getAuthority();
             for (String line : Files.readAllLines(RECORDED)) {
                 JsonObject exchange =

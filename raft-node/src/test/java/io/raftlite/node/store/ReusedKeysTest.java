@@ -6,10 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.node.NodeConfig;
-import io.raftlite.ports.FreePorts;
-import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,9 +49,8 @@ class ReusedKeysTest {
 
     @BeforeAll
     static void start() throws Exception {
-        atThree = startWithLeases();
-        atFour = startWithLeases();
-        rise(atFour);
+        atThree = withLeases(OneNode.atVersion3());
+        atFour = withLeases(OneNode.start());
     }
 
     @AfterAll
@@ -63,8 +59,7 @@ class ReusedKeysTest {
         atFour.close();
     }
 
-    private static OneNode startWithLeases() throws Exception {
-        OneNode node = OneNode.start();
+    private static OneNode withLeases(OneNode node) throws Exception {
         node.send("POST", "/api/v1/leases", "{\"ttl\":\"1h\",\"leases\":[\"" + ONE + "\",\"" + TWO + "\"]}");
         return node;
     }
@@ -129,7 +124,7 @@ class ReusedKeysTest {
 
     @Test
     void retry_after_a_rise_gets_the_result_from_before_it() throws Exception {
-        try (OneNode node = startWithLeases()) {
+        try (OneNode node = withLeases(OneNode.atVersion3())) {
             Map<Pair, String> results = new HashMap<>();
             for (Pair pair : differentRequests()) {
                 results.put(pair, pair.first.sendTo(node, pair.key));
@@ -146,17 +141,12 @@ class ReusedKeysTest {
 
     @Test
     void snapshot_keeps_the_keys_of_both_versions_and_of_a_restore(@TempDir Path data) throws Exception {
-        NodeConfig config = NodeConfig.builder(
-                        "raft", "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
-                .data(data)
-                .heartbeat(Duration.ofMillis(20))
-                .electionTimeout(Duration.ofMillis(100))
-                .build();
+        NodeConfig config = OneNode.onDisk(data).build();
         Request request = compare("");
         Map<String, JsonElement> restoreKey = Map.of("Idempotency-Key", new JsonPrimitive("restore"));
         byte[] backup;
         List<String> results = new ArrayList<>();
-        try (OneNode node = OneNode.start(config)) {
+        try (OneNode node = OneNode.atVersion3(config)) {
             backup = node.backup();
             assertThat(node.send("POST", RESTORE, restoreKey, backup).statusCode())
                     .isEqualTo(200);

@@ -13,6 +13,8 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
+import io.raftlite.node.RaftNode;
+import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.ports.LocalNodes;
 import io.raftlite.protocol.AsciiJsonOutput;
 import io.raftlite.testing.StoreExtension;
@@ -291,15 +293,29 @@ class ExportImportTest {
     }
 
     @Test
-    void only_a_real_import_of_something_new_raises_the_version() throws IOException {
-        String spaced = line("a b", "1") + line("ü ".repeat(5_000), "1");
-        client.importKeys().from(stream("{\"key\":\"text\",\"base64\":\"MQ==\",\"ttlMillis\":60000}"));
+    void only_a_real_import_of_something_new_raises_the_version_of_an_older_store() throws Exception {
+        try (LocalNodes<RaftNode> nodes = new LocalNodes<>()) {
+            nodes.reserve("A");
+            NodeConfig config = NodeConfig.builder("shop", "A", nodes.addresses())
+                    .data(directory.resolve("A"))
+                    .build();
+            try (RaftNode withoutVersions = RaftNode.start(config, new KeyValueMachine())) {
+                withoutVersions.ready().join();
+            }
+            nodes.put("A", RaftNode.start(config));
+            URI node = nodes.addresses().get("A");
+            String spaced = line("a b", "1") + line("ü ".repeat(5_000), "1");
+            String text = "{\"key\":\"text\",\"base64\":\"MQ==\",\"ttlMillis\":60000}";
+            assertThat(run(node, text, "import", "--file", "-").exitCode()).isZero();
 
-        assertThat(run(lines(1), "import", "--file", "-", "--dry-run").err()).contains("would not raise");
-        assertThat(run(spaced, "import", "--file", "-", "--dry-run").err()).contains("would raise");
-        assertThat(client.importKeys().from(stream(spaced)).raisesVersion()).isTrue();
-        assertThat(client.importKeys().dryRun().from(stream(spaced)))
-                .isEqualTo(new KeyImport.Result(0, 0, 2, List.of(), false));
+            assertThat(run(node, lines(1), "import", "--file", "-", "--dry-run").err())
+                    .contains("would not raise");
+            assertThat(run(node, spaced, "import", "--file", "-", "--dry-run").err())
+                    .contains("would raise");
+            assertThat(run(node, spaced, "import", "--file", "-").err()).contains("have raised");
+            assertThat(run(node, spaced, "import", "--file", "-", "--dry-run").toString())
+                    .contains("2 unchanged", "would not raise");
+        }
     }
 
     @Test
@@ -327,7 +343,7 @@ class ExportImportTest {
 
             assertThat(run(node, file, "import", "-f", "-", "--group=orders", ci)
                             .toString())
-                    .contains("2 keys created", "have raised");
+                    .contains("2 keys created");
             assertThat(run(node, file, "import", "-f", "-", "--dry-run", "--group=orders", ci)
                             .toString())
                     .contains("2 unchanged", "would not raise");

@@ -347,8 +347,9 @@ class KeysAndBytesTest {
     }
 
     @Test
-    void nothing_advises_to_raise_the_version_of_a_store() {
+    void nothing_advises_to_raise_the_version_of_a_new_store() {
         cluster.admin().createGroup("text", "store", List.of("A"), WAIT);
+        cluster.group("text").set("k", "v").join();
 
         assertThat(run("doctor", "--group", "text").out).isNotEmpty().doesNotContain("members upgrade");
         assertThat(run("members", "--group", "text").lines()).noneMatch(line -> line.contains("in force"));

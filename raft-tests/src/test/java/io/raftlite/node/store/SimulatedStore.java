@@ -71,7 +71,8 @@ public class SimulatedStore implements StateMachine {
 
     @Override
     public Optional<Versions> declaredVersions() {
-        return machine.declaredVersions();
+        // Like a store that release 1.6 has founded, so that the rise falls among commands and faults.
+        return machine.declaredVersions().map(own -> new Versions(own.existing(), own.latest(), false));
     }
 
     @Override
