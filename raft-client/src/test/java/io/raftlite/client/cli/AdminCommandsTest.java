@@ -672,7 +672,7 @@ class AdminCommandsTest {
 
     @Test
     void doctor_only_remarks_that_an_older_store_can_rise() {
-        String store = "'store':{},'versions':{'inForce':3,'existing':3,'latest':4}";
+        String store = "'storeBytes':0,'memoryFull':false,'versions':{'inForce':3,'existing':3,'latest':4}";
         report(store, store);
 
         run("members");
@@ -685,7 +685,8 @@ class AdminCommandsTest {
 
     @Test
     void members_and_doctor_show_no_version_of_a_new_store() {
-        String store = "'store':{},'versions':{'inForce':4,'existing':3,'latest':4,'risen':true}";
+        String store =
+                "'storeBytes':0,'memoryFull':false,'versions':{'inForce':4,'existing':3,'latest':4,'risen':true}";
         report(store, store);
 
         run("members");
