@@ -336,14 +336,14 @@ class ExportImportTest {
                     .data(directory.resolve("A"))
                     .tokens(tokens)
                     .build();
-            nodes.put("A", RaftGroups.builder(config).stores().start());
-            assertThat(run(node, "", "groups", "create", "orders", "--on", "A", ops)
-                            .exitCode())
-                    .isZero();
+            try (RaftGroups withoutVersions = RaftGroups.start(config)) {
+                withoutVersions.group("orders", new KeyValueMachine()).ready().join();
+            }
+            nodes.put("A", RaftGroups.start(config)).store("orders").ready().join();
 
             assertThat(run(node, file, "import", "-f", "-", "--group=orders", ci)
                             .toString())
-                    .contains("2 keys created");
+                    .contains("2 keys created", "have raised");
             assertThat(run(node, file, "import", "-f", "-", "--dry-run", "--group=orders", ci)
                             .toString())
                     .contains("2 unchanged", "would not raise");
