@@ -64,7 +64,7 @@ final class MembershipChanger {
         append(next);
         if (voters.size() == next.members().size()) {
             // No entry with further incarnations will follow. In every release, a new log has its members at index 2
-            // and its first command at 3; scripts and examples show these numbers.
+            // and its first command or rise at 3; scripts and examples show these numbers.
             append(server.configuration());
         }
     }
