@@ -47,7 +47,7 @@ final class ElectionEligibility {
         return isWilling && !server.voting().hasLeasePromise(now) && canCampaign(now);
     }
 
-    private boolean isOnlyVoter() {
+    boolean isOnlyVoter() {
         return server.configuration().voters().equals(List.of(server.self()));
     }
 

@@ -137,6 +137,10 @@ final class Follower extends Role {
         deadlineNanos = Math.max(deadlineNanos, now + server.heartbeatNanos());
     }
 
+    void expireTimer(long now) {
+deadlineNanos = Math.min(deadlineNanos, now);
+}
+
     @Override
     void tick(long now) {
         if (now < deadlineNanos) {

@@ -133,7 +133,7 @@ public final class BootstrapGuard {
     }
 
     /** A pre-vote for term 0 is never granted, so it only asks for a response. */
-    private static boolean isOfElection(Message message) {
+    static boolean isOfElection(Message message) {
         return (message instanceof Message.PreVoteRequest && message.term() > 0)
                 || message instanceof Message.VoteRequest
                 || (message instanceof Message.PreVoteResponse preVote && preVote.granted())

@@ -14,4 +14,10 @@ public interface EvidenceListener {
 
     /** Receives the handshake of a caller whose committed configuration has another disk for this node. */
     void onBar(Handshake caller);
+
+    /** Receives how a request to a member has ended, if that differs from the last time. */
+    default void onDisk(NodeId member, PeerDisk disk) {}
+
+    /** Receives the disk whose recovery a member has {@linkplain KnownRecovery#isOverruled overruled}; 0 if there is none any more. */
+    default void onOverruled(NodeId member, long survivorDisk) {}
 }

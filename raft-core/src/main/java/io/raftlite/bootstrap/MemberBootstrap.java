@@ -1,5 +1,6 @@
 package io.raftlite.bootstrap;
 
+import java.util.Optional;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -32,6 +33,18 @@ public final class MemberBootstrap {
         /** Makes the transport ask the other founders what they have; must not block. */
         void ask();
 
+        /** Returns whether the transport reports {@link EvidenceListener#onDisk}. */
+        default boolean reportsDisks() {
+            return false;
+        }
+
+        /**
+         * Makes the transport ask all members for their disks; must not block.
+         *
+         * @param overruledDisk what its requests report from now on; see {@link EvidenceListener#onOverruled}
+         */
+        default void askMembers(long overruledDisk) {}
+
         BootstrapGuard.Timeouts timeouts();
 
         /** Returns whether a founder must wait for {@link MemberBootstrap#permit}. */
@@ -61,7 +74,7 @@ public final class MemberBootstrap {
      *
      * @param initial the founders; empty for a member that has joined
      */
-    public record Settings(RaftConfig config, Configuration initial, boolean isWiped, LogLimit lines) {}
+    public record Settings(RaftConfig config, Configuration initial, boolean isWiped, Optional<KnownRecovery> recovery, LogLimit lines) {}
 
     private static final Logger logger = LoggerFactory.getLogger(MemberBootstrap.class);
 
@@ -71,6 +84,7 @@ public final class MemberBootstrap {
     private final Replica replica;
     private final Clock clock;
     private final BootstrapGuard guard;
+    private final RecoveryGuard recovery;
     private final List<NodeId> otherFounders;
     private final long timeoutNanos;
 
@@ -85,6 +99,7 @@ public final class MemberBootstrap {
     private Decision decision = Decision.of(Reason.MEMBER);
     private Decision logged = decision;
     private long decidedNanos;
+    private Optional<KnownRecovery> loggedRecovery = Optional.empty();
 
     /** Tells a new replica what it may do; call it before the first step. */
     public MemberBootstrap(Settings settings, Host host, Effects effects, Replica replica, Clock clock) {
@@ -105,11 +120,21 @@ public final class MemberBootstrap {
         if (isWiped) {
             replica.markWiped();
         }
-        decide(replica.status());
+        Status first = replica.status();
+        this.recovery = new RecoveryGuard(first, settings.recovery, settings.config.electionTimeout(), clock, effects::release, host::askMembers);
+        // A member that has joined may still replay the configurations from before a recovery.
+        boolean isMember = first.configuration().member(first.self()).filter(self -> self.incarnation() == 0 || self.incarnation() == settings.config.incarnation()).isPresent();
+        if (host.reportsDisks() && isMember) {
+            recovery.askFirst();
+        }
+        executeRecovery(first);
+        decide(first);
     }
 
     /** Takes the status after a step. Cheap once there is a log. */
     public void follow(Status status) {
+        recovery.follow(status);
+        executeRecovery(status);
         if (isCalledWiped && !status.leader().isNone()) {
             isCalledWiped = false;
         }
@@ -122,6 +147,31 @@ public final class MemberBootstrap {
         }
     }
 
+    private void executeRecovery(Status status) {
+        // The only voter needs no message, so the guard cannot stop it.
+        boolean waitsAlone = recovery.holdsElections() && status.configuration().voters().equals(List.of(status.self()));
+        replica.holdBack(waitsAlone, recovery.isLeftBehind());
+        if (recovery.known().equals(loggedRecovery)) {
+            return;
+        }
+        loggedRecovery = recovery.known();
+        Optional<NodeId> survivor = loggedRecovery.flatMap(known -> known.survivorIn(status.configuration()));
+        if (survivor.isPresent() && settings.lines.takeLine(LogLimit.WARNING)) {
+            logger.warn(
+                    "{} [MEMBER] {} was recovered without this member, which {}",
+                    name(),
+                    survivor.get(),
+                    recovery.isLeftBehind()
+                            ? "therefore serves nobody; let it join that cluster on an empty directory, or if the recovery was a mistake, stop it and run raft-node reinstate"
+                            : "keeps serving; unless that is a drill, two clusters take writes, and you must stop one");
+        }
+    }
+
+    /** Returns what takes the evidence of a recovery that has left this member out. */
+    public RecoveryGuard recovery() {
+        return recovery;
+    }
+
     /** Asks the other founders now, and again after each election timeout while this one is empty. */
     public void ask() {
         nextAskNanos = clock.nanoTime() + timeoutNanos;
@@ -130,7 +180,7 @@ public final class MemberBootstrap {
 
     /** Returns whether a message may reach the replica now. */
     public boolean passes(Message message) {
-        return guard.passes(message);
+        return recovery.passes(message) && guard.passes(message);
     }
 
     /** See {@link EvidenceListener#onResponse}. Throws the cause if the member must halt. */

@@ -1,5 +1,6 @@
 package io.raftlite.driver;
 
+import io.raftlite.bootstrap.DiskProbe;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -93,7 +94,8 @@ final class DrivenMember extends ScheduledLoop {
     void start(Start with, MemberTransport transport) {
         Transport messages = message -> send(transport, message);
         SnapshotDownloads downloads = new SnapshotDownloads(name, transport, with.storage, this, background);
-        DriverBootstrap bootstrap = new DriverBootstrap(with.config, with.initial, with.policy, messages, clock());
+Optional<DiskProbe> probe = transport.diskProbe().filter(any -> with.storage.keepsKnownRecovery());
+        DriverBootstrap bootstrap = new DriverBootstrap(with.config, with.initial, with.policy, messages, probe, clock());
         Replica.Options options = new Replica.Options(LogLimit.NONE, Optional.empty());
         MemberAssembly assembly = new MemberAssembly(
                 new MemberAssembly.Parts(

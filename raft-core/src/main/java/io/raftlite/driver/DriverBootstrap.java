@@ -1,5 +1,8 @@
 package io.raftlite.driver;
 
+import io.raftlite.bootstrap.DiskProbe;
+import io.raftlite.bootstrap.RecoveryGuard;
+import java.util.Optional;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -45,6 +48,7 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     private final Configuration initial;
     private final Bootstrap policy;
     private final Transport transport;
+    private final Optional<DiskProbe> probe;
     private final Clock clock;
     private final Duration silence;
     private final long unreachableFromNanos;
@@ -57,7 +61,8 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     private boolean hasAsked;
     private long nextAnnouncementNanos;
 
-    DriverBootstrap(RaftConfig config, Configuration initial, Bootstrap policy, Transport transport, Clock clock) {
+    DriverBootstrap(RaftConfig config, Configuration initial, Bootstrap policy, Transport transport, Optional<DiskProbe> probe, Clock clock) {
+this.probe = probe;
         this.config = config;
         this.initial = initial;
         this.policy = policy;
@@ -75,6 +80,10 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     private MemberBootstrap bootstrap() {
         return Objects.requireNonNull(member).bootstrap();
     }
+
+    RecoveryGuard recovery() {
+return bootstrap().recovery();
+}
 
     private Status status() {
         return Objects.requireNonNull(published);
@@ -211,6 +220,16 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     @Override
     public LocalState.Origin origin(Status now) {
         return LocalState.Origin.NOTHING;
+    }
+
+    @Override
+    public boolean reportsDisks() {
+        return probe.isPresent();
+    }
+
+    @Override
+    public void askMembers(long overruledDisk) {
+        probe.ifPresent(members -> members.askMembers(overruledDisk));
     }
 
     @Override

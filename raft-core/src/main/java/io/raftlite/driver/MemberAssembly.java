@@ -1,5 +1,6 @@
 package io.raftlite.driver;
 
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.Message;
@@ -62,7 +63,8 @@ public final class MemberAssembly {
     private final MemberBootstrap bootstrap;
     private final FileChecks files;
     private final FileMonitor monitor;
-    private final OutdatedMark outdated;
+    private final OutdatedMark<Outdated> outdated;
+    private final OutdatedMark<KnownRecovery> recovery;
     private final ProgramGuard guard;
 
     private volatile Optional<String> snapshotFailure = Optional.empty();
@@ -97,11 +99,12 @@ public final class MemberAssembly {
         replica.markNewGroup(guard.isNewGroup());
         replica.useSchema(program.program().schema(), guard.addedCommands());
         storage.skipLostEntries(replica);
-        this.outdated = new OutdatedMark(config.name(), storage, threads.clock);
+        this.outdated = new OutdatedMark<>(config.name(), storage.outdated(), storage::storeOutdated, threads.clock);
+this.recovery = new OutdatedMark<>(config.name(), storage.knownRecovery(), storage::storeKnownRecovery, threads.clock);
         outdated.current().ifPresent(replica::markOutdated);
         outdated.follow(replica.outdated());
         MemberBootstrap.Settings settings =
-                new MemberBootstrap.Settings(config, parts.initial, storage.isWiped(), parts.options.lines());
+                new MemberBootstrap.Settings(config, parts.initial, storage.isWiped(), recovery.current(), parts.options.lines());
         this.bootstrap = new MemberBootstrap(settings, parts.host, effectsOn(storage), replica, threads.clock);
         this.files = storage.checks();
         this.monitor = new FileMonitor(config.name(), files, loop, threads.clock);
@@ -183,6 +186,7 @@ public final class MemberAssembly {
     void stepped(Status status) {
         outdated.follow(replica.outdated());
         bootstrap.follow(status);
+        recovery.follow(bootstrap.recovery().known());
         if (!replica.snapshotFailure().equals(snapshotFailure)) {
             snapshotFailure = replica.snapshotFailure();
         }
@@ -210,6 +214,11 @@ public final class MemberAssembly {
     /** Returns {@link Replica#outdated} after the last step. */
     public Optional<Outdated> outdated() {
         return outdated.current();
+    }
+
+    /** Returns the recovery that has left this member out, after the last step. */
+    public Optional<KnownRecovery> knownRecovery() {
+        return recovery.current();
     }
 
     public ProgramGuard guard() {

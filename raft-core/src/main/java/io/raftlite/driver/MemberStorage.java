@@ -1,5 +1,6 @@
 package io.raftlite.driver;
 
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
@@ -81,6 +82,19 @@ public interface MemberStorage extends Closeable {
 
     /** Stores or deletes the proof that this data is outdated, durably. A storage that does not keep it must see it again after each start. */
     default void storeOutdated(Optional<Outdated> proof) throws IOException {}
+
+    /** For this library only: returns what {@link #storeKnownRecovery} has stored last. */
+    default Optional<KnownRecovery> knownRecovery() {
+        return Optional.empty();
+    }
+
+    /** For this library only: stores or deletes the record of a recovery that has left this data out, durably. */
+    default void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {}
+
+    /** For this library only: returns whether it keeps that record. A member that would forget a drill must not stop for one. */
+    default boolean keepsKnownRecovery() {
+        return false;
+    }
 
     /** For this library only: returns where the schema and the checksum of results are kept. Without them, no changed program is noticed. */
     default Optional<ProgramStore> programStore() {

@@ -1,5 +1,7 @@
 package io.raftlite.driver;
 
+import io.raftlite.bootstrap.DiskProbe;
+import java.util.Optional;
 import io.raftlite.Ready;
 import io.raftlite.Status;
 import io.raftlite.Transport;
@@ -30,4 +32,9 @@ public interface MemberTransport extends Transport, Closeable {
 
     @Override
     default void close() throws IOException {}
+
+    /** For this library only: returns what asks the members whether they were recovered. */
+    default Optional<DiskProbe> diskProbe() {
+        return Optional.empty();
+    }
 }

@@ -8,34 +8,39 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a replica's proof that it is {@link Outdated} in its storage. The proof changes rarely, so the loop may wait for the disk. */
-final class OutdatedMark {
+/** Keeps a proof that a replica is outdated in its storage. The proof changes rarely, so the loop may wait for the disk. */
+final class OutdatedMark<T> {
+    /** Stores or deletes a proof durably. */
+    interface Store<T> {
+        void storeOutdated(Optional<T> proof) throws IOException;
+    }
+
     private static final Logger logger = LoggerFactory.getLogger(MemberAssembly.class);
 
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final String name;
-    private final MemberStorage storage;
+    private final Store<T> storage;
     private final Clock clock;
 
-    private volatile Optional<Outdated> current;
+    private volatile Optional<T> current;
     private boolean isStored = true;
     private long retryNanos;
 
-    OutdatedMark(String name, MemberStorage storage, Clock clock) {
+    OutdatedMark(String name, Optional<T> stored, Store<T> storage, Clock clock) {
         this.name = name;
         this.storage = storage;
         this.clock = clock;
-        this.current = storage.outdated();
+        this.current = stored;
     }
 
     /** Returns the proof after the last step. Thread-safe. */
-    Optional<Outdated> current() {
+    Optional<T> current() {
         return current;
     }
 
     /** Takes the replica's proof after a step. A full disk must not halt the member, so a failed write is repeated. */
-    void follow(Optional<Outdated> proof) {
+    void follow(Optional<T> proof) {
         if (proof.equals(current) && (isStored || clock.nanoTime() < retryNanos)) {
             return;
         }

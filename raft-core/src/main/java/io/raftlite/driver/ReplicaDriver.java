@@ -1,5 +1,6 @@
 package io.raftlite.driver;
 
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -165,6 +166,16 @@ public final class ReplicaDriver {
             public void onCall(NodeId caller, Evidence evidence) {
                 loop.call(replica -> loop.bootstrap().onCall(caller, evidence));
             }
+
+    @Override
+    public void onDisk(NodeId peer, PeerDisk disk) {
+loop.call(replica -> loop.bootstrap().recovery().onDisk(peer, disk));
+}
+
+    @Override
+    public void onOverruled(NodeId peer, long survivorDisk) {
+loop.call(replica -> loop.bootstrap().recovery().onOverruled(peer, survivorDisk));
+}
 
             @Override
             public void onBar(Handshake caller) {

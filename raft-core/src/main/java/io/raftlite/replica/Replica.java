@@ -113,6 +113,10 @@ public final class Replica {
     private final VersionGate versions;
     private final Runnable tick = this::doTick;
     private final Runnable flush = this::doFlush;
+
+    private int priorityLimit = RaftConfig.MAX_PRIORITY;
+    private boolean holdsElections;
+    private boolean refusesReads;
     private @Nullable Throwable halted;
 
     /**
@@ -335,7 +339,18 @@ public final class Replica {
 
     /** See {@link Raft#limitPriority}. */
     public void limitPriority(int limit) {
-        calls.run(() -> raft.limitPriority(limit));
+calls.run(() -> { raft.limitPriority(limit);
+priorityLimit = limit;
+if (holdsElections) { raft.limitPriority(0); } });
+    }
+
+    /** For this library only: keeps a copy that may be outdated from starting elections, and from serving reads. */
+    public void holdBack(boolean elections, boolean reads) {
+        refusesReads = reads;
+        if (holdsElections != elections) {
+            holdsElections = elections;
+            unlessHalted(() -> raft.limitPriority(elections ? 0 : priorityLimit));
+        }
     }
 
     /** Changes {@link RaftConfig#logCacheBytes}, for replicas that share the memory of a process. */
@@ -604,7 +619,7 @@ public final class Replica {
      */
     public void read(ByteBuffer query, Consistency consistency, long minIndex, CompletableFuture<Applied> future) {
         ifAccepted(future, () -> {
-            if (raft.outdated().isPresent()) {
+            if (refusesReads || raft.outdated().isPresent()) {
                 completions.fail(
                         future, new RaftException.NotLeader(raft.status().leader()));
                 return;

@@ -229,6 +229,7 @@ class DriverOverHttpTest {
     @Tag("long")
     void a_recovered_member_ignores_its_old_cluster_and_takes_a_new_member() throws Exception {
         IDS.forEach(id -> start(id, id));
+        await().atMost(RunningProcess.LIMIT).until(() -> members.get("B").status().configuration().members().stream().allMatch(member -> member.incarnation() != 0));
         write("kept");
         await().atMost(RunningProcess.LIMIT).until(() -> machines.get("A").text.equals("kept"));
         for (String id : IDS) {
@@ -245,6 +246,10 @@ class DriverOverHttpTest {
         survivor.receive(new Message.AppendRequest(old, 5_000, EntryId.ZERO, List.of(), 0, 0));
         write("recovered");
         assertThat(survivor.status().term()).isLessThan(5_000);
+
+        start("B", "B");
+        await().atMost(RunningProcess.LIMIT).untilAsserted(() -> assertThat(directory.resolve("B/left-out")).content().contains("overruled=false"));
+        stop("B");
 
         start("B", "new disk", ReplicaDriver.Builder::join);
         change(new ConfigurationChange.Add(NodeId.of("B"), addresses.get("B").toString(), true));

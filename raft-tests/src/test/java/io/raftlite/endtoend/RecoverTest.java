@@ -1,5 +1,6 @@
 package io.raftlite.endtoend;
 
+import io.raftlite.node.cli.OfflineRecovery;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -51,6 +52,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecoverTest {
 
     private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final String LEFT_BEHIND = "left-behind: B was recovered as a cluster of its own";
+    private static final String BESIDE = "recovered-beside: B was recovered as a cluster of its own";
     private static final Path BACKUP = Path.of("../raft-node/src/test/resources/backups/release-1.2.raft");
 
     @TempDir
@@ -340,6 +343,74 @@ class RecoverTest {
         });
         stop("B,C");
         assertThat(recover("B", "C", "D").groups().get(0).note()).contains("has left out [A]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, JSON", "true, STREAM"})
+    @Tag("long")
+    void a_lost_majority_that_returns_serves_nobody_until_it_is_reinstated(boolean groups, Wire wire) throws Exception {
+        String group = foundWithKey("A,B,C", groups, wire);
+        stop("A,C");
+        recover("A", "C");
+        restart("B");
+        write(group, "recovered");
+
+        start("A,C");
+
+        awaitCondition("A", group, LEFT_BEHIND);
+        awaitCondition("C", group, LEFT_BEHIND);
+        assertValue(group, "recovered");
+        stop("A,B,C");
+        start("C");
+        awaitCondition("C", group, LEFT_BEHIND);
+
+        OfflineRecovery.reinstate(directory.resolve("A"));
+        start("A");
+
+        assertValue(group, "old");
+        awaitCondition("C", group, BESIDE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, JSON", "true, STREAM"})
+    @Tag("long")
+    void a_drill_stops_nobody_after_a_full_restart_with_a_member_that_has_missed_it(boolean groups, Wire wire) throws Exception {
+        String group = foundWithKey("A,B,C,D,E", groups, wire);
+        stop("B,E");
+        write(group, "production");
+        OfflineRecovery.recoverAlone("B", directory.resolve("B"));
+        start("B");
+        for (String id : List.of("A", "C", "D")) {
+await().atMost(WAIT).untilAsserted(() -> {
+// A quiescent leader calls a silent voter only once a minute.
+catchUp(id, group);
+assertThat(conditions(id, group)).contains(BESIDE); });
+        }
+        stop("A,C,D");
+        start("E");
+        awaitCondition("E", group, LEFT_BEHIND);
+
+        start("A,C");
+
+        awaitCondition("E", group, BESIDE);
+        catchUp("E", group);
+    }
+
+    /** Returns the name of a group whose members all have the value "old", and have recorded each other's disks. */
+    private String foundWithKey(String ids, boolean groups, Wire wire) throws Exception {
+        hasGroups = groups;
+        flags = config -> config.wire(wire);
+        String group = groups ? "orders" : "";
+        found(ids);
+        if (groups) {
+            create(group, ids);
+        }
+        await().atMost(WAIT).until(() -> member("A", group).status().configuration().members().stream().allMatch(member -> member.incarnation() != 0));
+        write(group, "old");
+        for (String id : addresses.keySet()) {
+            catchUp(id, group);
+        }
+        return group;
     }
 
     @Test

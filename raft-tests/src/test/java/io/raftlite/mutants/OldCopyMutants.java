@@ -35,8 +35,8 @@ final class OldCopyMutants {
                 simulated(
                         "an outdated copy serves stale reads",
                         "replica/Replica.java",
-                        "if (raft.outdated().isPresent()) {",
-                        "if (raft.outdated().isPresent() && consistency != Consistency.STALE) {",
+                        "if (refusesReads || raft.outdated().isPresent()) {",
+                        "if (refusesReads || raft.outdated().isPresent() && consistency != Consistency.STALE) {",
                         "outdated copies"),
                 simulated(
                         "an old sole voter leads beside its members",

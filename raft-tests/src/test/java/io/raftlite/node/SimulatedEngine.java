@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Handshake;
@@ -321,6 +322,16 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
             loop.execute(() -> member.bootstrap().onCall(caller, evidence));
         }
 
+    @Override
+    public void onDisk(NodeId peer, PeerDisk disk) {
+loop.execute(() -> member.bootstrap().recovery().onDisk(peer, disk));
+}
+
+    @Override
+    public void onOverruled(NodeId peer, long survivorDisk) {
+loop.execute(() -> member.bootstrap().recovery().onOverruled(peer, survivorDisk));
+}
+
         @Override
         public void onBar(Handshake caller) {
             loop.call(replica -> replica.committedAt(caller));
@@ -340,6 +351,16 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
         public void ask() {
             transport.askForEvidence();
         }
+
+    @Override
+    public boolean reportsDisks() {
+        return true;
+    }
+
+    @Override
+    public void askMembers(long overruledDisk) {
+        transport.askForEvidence(overruledDisk);
+    }
 
         @Override
         public BootstrapGuard.Timeouts timeouts() {

@@ -713,6 +713,7 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public void afterEvent() {
+if (program != null) { program.observeLostCopies(); }
         if (program == null || isLost || hasJoinedRestoredFounder) {
             return;
         }

@@ -234,6 +234,22 @@ final class LifecycleProgram {
         }
     }
 
+    /** Shows the checker the leaders among the copies that a recovery has given up. */
+    void observeLostCopies() {
+        if (!host.hasReturned()) {
+            return;
+        }
+        groups.forEach((name, group) -> {
+            GroupCopy copy = host.copy(name);
+            RaftNode node = group.node();
+            if (copy != null && copy.isLost() && !node.isStopping()
+                    && copy.incarnation == NodeInternals.data(node).incarnation()
+                    && NodeInternals.status(node).isLeader()) {
+                run.checker().recoveries().leadsAfterLoss(copy, NodeInternals.status(node));
+            }
+        });
+    }
+
     private GroupCopy opened(String name, RaftNode node) {
         DataDirectory data = NodeInternals.data(node);
         GroupCopy copy = run.checker()

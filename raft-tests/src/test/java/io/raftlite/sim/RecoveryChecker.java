@@ -37,6 +37,12 @@ final class RecoveryChecker {
     /** The last index of each copy that a stored plan must cut off from the returned ones. */
     private final Map<GroupCopy, Long> isolated = new HashMap<>();
 
+    /** Since when each copy has had a configuration from after its last recovery. */
+    private final Map<GroupCopy, Long> continuedNanos = new HashMap<>();
+
+    /** The groups whose lost members have had a leader again. From then on, they cannot tell the recovery from a drill. */
+    private final Set<GroupHistory> resumed = new HashSet<>();
+
     /** Whether an operator was told that a later plan has replaced the overtaken one. */
     private boolean isReplaced;
 
@@ -188,6 +194,32 @@ final class RecoveryChecker {
                 !couldAsk, copy.group, "a survivor applies its plan beside a lost node that was recovered", copy);
     }
 
+    /** Checks a lost copy that leads again. It must not, if it could have asked a recovered member ever since its start. */
+    void leadsAfterLoss(GroupCopy lost, Status status) {
+        GroupHistory group = lost.group;
+        if (status.configuration().recoveries() >= group.committed.recoveries()) {
+            resumed.add(group);
+        } else if (resumed.add(group)) {
+            boolean couldAsk = group.copies.stream().anyMatch(survivor -> couldAsk(lost.host, status.configuration(), survivor));
+            checker.require(!couldAsk, group, "a lost majority elects a leader beside the recovered cluster", lost);
+            run.excuse(LifecycleExcuse.SURVIVORS_OUT_OF_REACH, true);
+        }
+    }
+
+    private boolean couldAsk(LifecycleHost asker, Configuration members, GroupCopy survivor) {
+        long startNanos = run.eventQueue().now() - asker.uptimeNanos();
+        return survivor.isKept() && survivor.isCurrent() && survivor.runs()
+                && members.member(survivor.id()).filter(member -> member.incarnation() == survivor.incarnation).isPresent()
+                && survivor.runsSinceNanos < startNanos
+                && continuedNanos.getOrDefault(survivor, Long.MAX_VALUE) < startNanos
+                && run.reachability().servingNanos(asker, survivor.host) > asker.uptimeNanos();
+    }
+
+    /** Returns whether the lost members of a group have had a leader again. */
+    boolean hasResumed(GroupHistory group) {
+        return resumed.contains(group);
+    }
+
     private static boolean isSound(GroupHistory group) {
         return !group.isDeleted && group.logs.size() == 1 && !group.hasUnrecordedLoss;
     }
@@ -287,6 +319,9 @@ final class RecoveryChecker {
                 group,
                 "a survivor with a stored plan follows the old cluster",
                 copy);
+if (status.configuration().recoveries() > 0 && status.configurationIndex() > 0) {
+continuedNanos.putIfAbsent(copy, run.eventQueue().now());
+} else { continuedNanos.remove(copy); }
         if (copy.isRecovered() && !copy.isCurrent() && status.isLeader()) {
             checker.require(
                     status.configuration().recoveries() > group.committed.recoveries(),

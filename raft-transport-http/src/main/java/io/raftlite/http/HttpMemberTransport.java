@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.bootstrap.DiskProbe;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.Message;
@@ -174,6 +175,11 @@ public final class HttpMemberTransport implements MemberTransport {
     public void follow(Status status) {
         transport.follow(status, addressOfMember);
     }
+
+    @Override
+    public Optional<DiskProbe> diskProbe() {
+return Optional.of(transport::askForEvidence);
+}
 
     @Override
     public void send(Message message) {

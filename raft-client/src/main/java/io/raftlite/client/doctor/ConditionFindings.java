@@ -49,6 +49,8 @@ final class ConditionFindings {
             case OUTDATED, REFUSED, DATA_DAMAGED, LOG_DAMAGED, OPEN_FAILED -> Optional.empty();
             // BootstrapFindings and RecoveryFindings merge these for all nodes.
             case FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD -> Optional.empty();
+            case LEFT_BEHIND -> Optional.empty();
+            case RECOVERED_BESIDE -> problem(node + " keeps serving, although " + detail, RecoveryFindings.CHOOSE_SIDE);
             case PROTOCOL_STALLED ->
                 problem(stalls, "see to it that its output is read; else take a thread dump, and restart it");
             case NO_THREADS -> problem(stalls, "raise its limit on threads (ulimit -u, TasksMax), or restart it");

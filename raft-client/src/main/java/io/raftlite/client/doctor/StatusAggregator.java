@@ -1,5 +1,6 @@
 package io.raftlite.client.doctor;
 
+import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
@@ -175,7 +176,13 @@ public final class StatusAggregator {
                         ? NodeStatuses.judged(row, MemberHealth.OUTDATED)
                         : row)
                 .toList();
-        return Diagnosis.of(marked, reports, members(), awaitingRestart());
+        ClusterStatus status = Diagnosis.of(marked, reports, members(), awaitingRestart());
+        return twoSides().map(choice -> new ClusterStatus(status.nodes(), status.health(), List.of(choice))).orElse(status);
+    }
+
+    /** See {@link RecoveryFindings#ofTwoSides}. A stored plan shows that the operator has chosen. */
+    Optional<Finding> twoSides() {
+        return awaitingRestart().isEmpty() ? RecoveryFindings.ofTwoSides(all, reports) : Optional.empty();
     }
 
     /** An endpoint without the group is no member of it. It is only listed if no node has the group. */

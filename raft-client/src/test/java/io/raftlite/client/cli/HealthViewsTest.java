@@ -51,10 +51,10 @@ class HealthViewsTest {
             case DISK_FULL -> new Row("disk-full", 0, "is full");
             case PROTOCOL_STALLED, NO_THREADS, DISK_STALLED, COMMIT_STALLED, APPLY_STALLED ->
                 new Row("stalled", 0, "is not ready");
-            case NO_LEADER, FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD ->
+            case LEFT_BEHIND, NO_LEADER, FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD ->
                 new Row("no-leader", 0, "is not ready");
             case CATCHING_UP -> new Row("lagging", 1, "is not ready");
-            case SNAPSHOT_DAMAGED,
+            case RECOVERED_BESIDE, SNAPSHOT_DAMAGED,
                     SNAPSHOT_FAILING,
                     REPLAY_DIFFERS,
                     DATA_CHECK_FAILING,

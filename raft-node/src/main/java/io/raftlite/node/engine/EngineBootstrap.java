@@ -1,5 +1,6 @@
 package io.raftlite.node.engine;
 
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
@@ -155,6 +156,16 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     }
 
     @Override
+    public void onDisk(NodeId peer, PeerDisk disk) {
+loop.execute(() -> member().recovery().onDisk(peer, disk));
+}
+
+    @Override
+    public void onOverruled(NodeId peer, long survivorDisk) {
+loop.execute(() -> member().recovery().onOverruled(peer, survivorDisk));
+}
+
+    @Override
     public void onBar(Handshake caller) {
         loop.call(replica -> replica.committedAt(caller));
     }
@@ -201,6 +212,16 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     @Override
     public void ask() {
         transport.askForEvidence();
+    }
+
+    @Override
+    public boolean reportsDisks() {
+        return true;
+    }
+
+    @Override
+    public void askMembers(long overruledDisk) {
+        transport.askForEvidence(overruledDisk);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.raftlite.node.group;
 
+import java.util.function.Predicate;
+import io.raftlite.bootstrap.KnownRecovery;
 import static io.raftlite.protocol.ConditionCode.APPLY_STALLED;
 import static io.raftlite.protocol.ConditionCode.BACKUP_FAILING;
 import static io.raftlite.protocol.ConditionCode.BOOTSTRAP_BLOCKED;
@@ -124,6 +126,7 @@ public final class MemberConditions implements GroupChecks.Group {
             all.add(Condition.of(
                     STEPPED_ASIDE, "it has given up leadership after a stall, and lets others lead for now", false));
         }
+        add(all, ConditionCode.RECOVERED_BESIDE, recovery(KnownRecovery::isOverruled));
         add(all, LOG_DAMAGED, files.logDamage());
         add(all, SNAPSHOT_DAMAGED, files.snapshotDamage());
         add(all, SNAPSHOT_FAILING, engine.member().snapshotFailure());
@@ -157,6 +160,12 @@ public final class MemberConditions implements GroupChecks.Group {
             return Optional.of(SUPERSEDED);
         }
         return engine.bootstrap().isRefused() ? Optional.of(REFUSAL) : Optional.empty();
+    }
+
+    private Optional<String> recovery(Predicate<KnownRecovery> condition) {
+        return engine.member().knownRecovery().filter(condition)
+                .flatMap(known -> known.survivorIn(engine.monitor().published().configuration()))
+                .map(survivor -> survivor + " was recovered as a cluster of its own");
     }
 
     /** These say why the member has no leader, which is what makes it unready. */
@@ -210,6 +219,7 @@ public final class MemberConditions implements GroupChecks.Group {
             found.add(Condition.of(NO_THREADS, "its process can start no more threads", true));
         }
         refusal().ifPresent(found::add);
+recovery(known -> !known.isOverruled()).ifPresent(detail -> found.add(Condition.of(ConditionCode.LEFT_BEHIND, detail, true)));
         if (engine.monitor().published().leader().isNone()) {
             found.add(Condition.of(NO_LEADER, "the node has no leader", true));
         } else if (!hasCaughtUp) {

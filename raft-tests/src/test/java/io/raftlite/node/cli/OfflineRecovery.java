@@ -1,5 +1,6 @@
 package io.raftlite.node.cli;
 
+import java.nio.file.Path;
 import io.raftlite.node.api.ProcessLog;
 import io.raftlite.node.storage.MemoryVolume;
 import java.io.IOException;
@@ -30,5 +31,15 @@ public final class OfflineRecovery {
         } finally {
             text.toString().lines().forEach(lines);
         }
+    }
+
+    /** Makes the node of a real directory the only member. */
+    public static void recoverAlone(String id, Path data) throws IOException {
+        RecoverCommand.run(new CommandLine(RecoverCommand.spec()).parseArgs("--members", id, "--data", data.toString(), "--yes"), new PrintWriter(new StringWriter()));
+    }
+
+    /** Runs {@code raft-node reinstate} on a real directory. */
+    public static void reinstate(Path data) throws IOException {
+        ReinstateCommand.run(new CommandLine(ReinstateCommand.spec()).parseArgs("--data", data.toString()), new PrintWriter(new StringWriter()));
     }
 }

@@ -97,7 +97,7 @@ public final class AdmissionCheck {
                         .map(wrong ->
                                 certificates.isOfNonMember(sender) ? wrong.forNonMember() : reported(headers, wrong))
                         // A founder that a recovery has left out is no member, and must learn of this log all the same.
-                        .map(wrong -> wrong.with(self.describeTo(headers))))
+                        .map(wrong -> wrong.with(self.describeTo(headers)).with(self.recoveryFor(headers))))
                 .or(() -> certificates.refusal(sender, headers))
                 .or(() -> isForMembers
                                 && !peers.get().containsKey(headers.envelope().from())

@@ -1,5 +1,7 @@
 package io.raftlite.http.admission;
 
+import io.raftlite.bootstrap.PeerDisk;
+import java.util.OptionalLong;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
@@ -37,7 +39,8 @@ public final class LocalHandshake {
     private volatile Optional<String> clusterWithoutBackup = Optional.empty();
     private volatile BiConsumer<NodeId, Refusal> onRefusal = (peer, refusal) -> {};
     private volatile Set<String> reportedCodes = Set.of();
-    private volatile boolean isRecovered;
+    private volatile long recoveries;
+    private volatile long overruledDisk;
     private volatile boolean hasLeader;
     private volatile String clusterName = "";
     private final Set<NodeId> withoutBackup = ConcurrentHashMap.newKeySet();
@@ -131,9 +134,7 @@ public final class LocalHandshake {
             bindingConfiguration = status.committedConfigurationIndex();
             changed();
         }
-        if (isRecovered != (status.configuration().recoveries() > 0)) {
-            isRecovered = !isRecovered;
-        }
+if (recoveries != status.configuration().recoveries()) { recoveries = status.configuration().recoveries(); }
         if (hasLeader == status.leader().isNone()) {
             hasLeader = !hasLeader;
         }
@@ -181,6 +182,7 @@ public final class LocalHandshake {
                 || Evidence.showsLog(sender.handshake())) {
             return Optional.empty();
         }
+        boolean isRecovered = recoveries > 0;
         if (isRecovered || logId != 0 || (configuration > 0 && configuration != WireHeaders.ANY_CONFIGURATION)) {
             Evidence.Kind kind = isRecovered ? Evidence.Kind.RECOVERED_LOG : Evidence.Kind.LOG;
             return Optional.of(new Evidence(kind, isOfSameCluster, hasLeader, false, ""));
@@ -190,6 +192,24 @@ public final class LocalHandshake {
             return Optional.empty();
         }
         return Optional.of(clusterWithoutBackup.isPresent() ? Evidence.BACKUP : Evidence.EMPTY);
+    }
+
+    /**
+     * Returns the proof of a recovery, for a sender of another cluster id that has recorded this disk. So a non-member learns only a
+     * count, and only if it has been a member. Until the first leader has appended a configuration, the plan can still be withdrawn.
+     */
+    PeerDisk recoveryFor(WireHeaders sender) {
+        boolean isLeftOut = sender.toIncarnation() == incarnation && !cluster.equals(sender.envelope().cluster());
+        return isLeftOut && recoveries > 0 && configuration > 0 ? new PeerDisk(incarnation, recoveries) : PeerDisk.UNKNOWN;
+    }
+
+    /** See {@link WireHeaders#overruledDisk}. */
+    public long overruledDisk() {
+        return overruledDisk;
+    }
+
+    public void setOverruledDisk(long survivorDisk) {
+        overruledDisk = survivorDisk;
     }
 
     /** Returns what a request shows of a sender of the same cluster name that has a log; else nothing. */
@@ -249,6 +269,6 @@ public final class LocalHandshake {
                 clusterName,
                 Optional.of(hasLeader),
                 // A request may have waited while its configuration was replaced by another one of the same index.
-                sent.configurationIndex() == bindingConfiguration && sent.peerIncarnation() == toIncarnation);
+                sent.configurationIndex() == bindingConfiguration && sent.peerIncarnation() == toIncarnation, logId == 0 ? OptionalLong.empty() : OptionalLong.of(recoveries), overruledDisk);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.http.codec;
 
+import io.raftlite.bootstrap.PeerDisk;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.raftlite.bootstrap.Evidence;
@@ -37,6 +38,10 @@ public final class ProblemJson {
             json.addProperty("sameCluster", copy.isOfSameCluster());
             json.addProperty("hasLeader", copy.hasLeader());
         });
+if (refusal.recovered().recoveries() > 0) {
+json.addProperty("recoveredDisk", refusal.recovered().incarnation());
+json.addProperty("recoveries", refusal.recovered().recoveries());
+}
         return ByteBuffer.wrap(json.toString().getBytes(StandardCharsets.UTF_8));
     }
 
@@ -64,7 +69,7 @@ public final class ProblemJson {
                 fields.textOrEmpty("title"),
                 fields.text("detail"),
                 fields.textOrEmpty("hint"),
-                copy(fields));
+                copy(fields), new PeerDisk(fields.numberOrZero("recoveredDisk"), fields.numberOrZero("recoveries")));
     }
 
     private static Optional<Evidence> copy(JsonFields fields) throws MalformedException {

@@ -1,5 +1,6 @@
 package io.raftlite.http.codec;
 
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
@@ -18,8 +19,9 @@ import java.util.Set;
  * @param detail states the cause for people, with the values that do not match
  * @param hint says how to fix it
  * @param copy what the refusing node has of the group, for a sender without a log. Releases before 1.5 do not say it
+ * @param recovered the recovered disk of the refusing node, for a sender that has recorded it. Releases before 1.7 do not say it
  */
-public record Refusal(int status, String code, String title, String detail, String hint, Optional<Evidence> copy) {
+public record Refusal(int status, String code, String title, String detail, String hint, Optional<Evidence> copy, PeerDisk recovered) {
     private static final String OTHER_FORM =
             "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
     private static final int MAX_SENTENCE_LENGTH = 600;
@@ -49,11 +51,15 @@ public record Refusal(int status, String code, String title, String detail, Stri
     public static final String NOT_READY = "snapshot-not-ready";
 
     public Refusal(int status, String code, String title, String detail, String hint) {
-        this(status, code, title, detail, hint, Optional.empty());
+        this(status, code, title, detail, hint, Optional.empty(), PeerDisk.UNKNOWN);
     }
 
     public Refusal with(Optional<Evidence> ownCopy) {
-        return new Refusal(status, code, title, detail, hint, ownCopy);
+        return new Refusal(status, code, title, detail, hint, ownCopy, recovered);
+    }
+
+    public Refusal with(PeerDisk recoveredDisk) {
+        return new Refusal(status, code, title, detail, hint, copy, recoveredDisk);
     }
 
     /** Returns what this refusal shows an empty founder of the refusing node. Empty if a proxy has refused only the link. */

@@ -1,5 +1,6 @@
 package io.raftlite.http.codec;
 
+import java.util.OptionalLong;
 import io.raftlite.EntryId;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterName outlasts the changes of the cluster's id; empty if not given
  * @param hasLeader whether the sender knows a leader; empty if not given, as before release 1.5
  * @param isCommitted whether the sender knows {@code configuration} as committed; false if not given, as before release 1.6
+ * @param recoveries how often the sender's log was recovered from a lost majority; empty if not given, as before release 1.7
+ * @param overruledDisk the incarnation of a member beside whose recovery the sender keeps serving; 0 if not given
  */
 public record WireHeaders(
         Envelope envelope,
@@ -48,7 +51,7 @@ public record WireHeaders(
         long logId,
         String clusterName,
         Optional<Boolean> hasLeader,
-        boolean isCommitted) {
+        boolean isCommitted, OptionalLong recoveries, long overruledDisk) {
     static final String CLUSTER = "X-Raft-Cluster";
     static final String CLUSTER_NAME = "X-Raft-Cluster-Name";
     static final String FROM = "X-Raft-From";
@@ -72,6 +75,8 @@ public record WireHeaders(
     static final String LOG = "X-Raft-Log";
     static final String HAS_LEADER = "X-Raft-Has-Leader";
     static final String COMMITTED = "X-Raft-Committed";
+    static final String RECOVERIES = "X-Raft-Recoveries";
+    static final String OVERRULED = "X-Raft-Overruled";
     static final String FRAMES = "X-Raft-Frames";
 
     /** The headers that every message must have. */
@@ -114,7 +119,7 @@ public record WireHeaders(
                 0,
                 "",
                 Optional.empty(),
-                false);
+false, OptionalLong.empty(), 0);
     }
 
     /** Returns whether the sender is a node of release 1.1 or earlier. A sender without a run id is no node. */
@@ -182,7 +187,7 @@ public record WireHeaders(
                 number(lookup, LOG, 0),
                 text(lookup, CLUSTER_NAME),
                 Optional.ofNullable(lookup.get(HAS_LEADER)).map("true"::equals),
-                "true".equals(lookup.get(COMMITTED)));
+                "true".equals(lookup.get(COMMITTED)), lookup.get(RECOVERIES) == null ? OptionalLong.empty() : OptionalLong.of(number(lookup, RECOVERIES, 0)), number(lookup, OVERRULED, 0));
     }
 
     /** Reads the headers of the response to {@code sent}, and refuses those that do not match it. */
@@ -288,6 +293,8 @@ public record WireHeaders(
         if (isCommitted) {
             out.accept(COMMITTED, "true");
         }
+recoveries.ifPresent(count -> out.accept(RECOVERIES, Long.toString(count)));
+if (overruledDisk != 0) { out.accept(OVERRULED, Long.toString(overruledDisk)); }
         if (frames != 0) {
             out.accept(FRAMES, Long.toString(frames));
         }

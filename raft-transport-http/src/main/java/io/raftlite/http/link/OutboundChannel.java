@@ -81,6 +81,9 @@ public final class OutboundChannel {
     /** The handshake in the headers that have opened the channel; the peer judges all its requests by it. */
     private Handshake announced = new Handshake(0, 0, 0, 0);
 
+    /** The {@link WireHeaders#overruledDisk} in those headers. */
+    private long announcedDisk;
+
     private volatile @Nullable Receiver receiver;
 
     /** Whether the channel is to be opened even without a message. */
@@ -135,7 +138,7 @@ public final class OutboundChannel {
     private boolean isAnnounced(Message request) {
         Handshake own = request.envelope().handshake().orElse(announced);
         boolean isElection = request instanceof Message.PreVoteRequest || request instanceof Message.VoteRequest;
-        return own.logId() == announced.logId()
+        return own.logId() == announced.logId() && !hasOldOverruledDisk()
                 && (!isElection || own.peerIncarnation() == announced.peerIncarnation());
     }
 
@@ -147,7 +150,12 @@ public final class OutboundChannel {
         return self.hasCommittedOtherLog(announced.logId());
     }
 
+    private boolean hasOldOverruledDisk() {
+        return announcedDisk != self.overruledDisk();
+    }
+
     private boolean needsNewHeaders() {
+        if (hasWork() && hasOldOverruledDisk()) { return true; }
         return waiting.isEmpty() ? !calls.isEmpty() && namesDroppedLog() : !isAnnounced(waiting.first());
     }
 
@@ -191,9 +199,9 @@ public final class OutboundChannel {
         link.write();
     }
 
-    /** Opens the channel, if it is not open, even without a message to send. */
+    /** Opens the channel, if it is not open with current headers, even without a message to send. */
     public void probe() {
-        change(() -> isProbing = state == State.IDLE || state == State.REFUSED);
+        change(() -> isProbing = state == State.IDLE || state == State.REFUSED || hasOldOverruledDisk());
     }
 
     public boolean isAccepted() {
@@ -228,6 +236,7 @@ public final class OutboundChannel {
             state = State.IDLE;
         }
         if (state == State.OPEN) {
+            isProbing = isProbing && hasOldOverruledDisk();
             writeWaiting(buffer);
             schedule();
         } else if (hasWork()) {
@@ -238,6 +247,7 @@ public final class OutboundChannel {
             isProbing = false;
             WireHeaders headers = self.headers(nextHello(), destination.incarnation());
             announced = headers.handshake();
+announcedDisk = headers.overruledDisk();
             HeaderLines lines = new HeaderLines()
                     .add(HeaderLines.GROUP, destination.group())
                     .add(headers);

@@ -1,5 +1,6 @@
 package io.raftlite.http.peer;
 
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Handshake;
@@ -147,6 +148,16 @@ public final class TransportBootstrap implements EvidenceListener, Consumer<Mess
             guarded(() -> guard.onCall(caller, ofLog));
         }
     }
+
+    @Override
+    public void onDisk(NodeId peer, PeerDisk disk) {
+EvidenceListener listener = member; if (listener != null) { listener.onDisk(peer, disk); }
+}
+
+    @Override
+    public void onOverruled(NodeId peer, long survivorDisk) {
+EvidenceListener listener = member; if (listener != null) { listener.onOverruled(peer, survivorDisk); }
+}
 
     @Override
     public void onBar(Handshake caller) {

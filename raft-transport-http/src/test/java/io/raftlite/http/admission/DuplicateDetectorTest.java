@@ -1,5 +1,6 @@
 package io.raftlite.http.admission;
 
+import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Envelope;
@@ -99,6 +100,6 @@ class DuplicateDetectorTest {
                 0,
                 "",
                 Optional.empty(),
-                false);
+                false, OptionalLong.empty(), 0);
     }
 }

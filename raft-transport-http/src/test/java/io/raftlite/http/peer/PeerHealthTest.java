@@ -1,5 +1,6 @@
 package io.raftlite.http.peer;
 
+import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -124,6 +125,6 @@ class PeerHealthTest {
     private static WireHeaders headers() {
         Envelope envelope = new Envelope("c", B, NodeId.of("A"), 1, 0, 0);
         return new WireHeaders(
-                envelope, "", 1, 7, WireHeaders.UNBOUND, Optional.empty(), 0, 13, 0, "", Optional.empty(), false);
+                envelope, "", 1, 7, WireHeaders.UNBOUND, Optional.empty(), 0, 13, 0, "", Optional.empty(), false, OptionalLong.empty(), 0);
     }
 }

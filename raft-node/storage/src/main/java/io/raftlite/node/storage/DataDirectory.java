@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.Outdated;
@@ -56,6 +57,7 @@ public final class DataDirectory implements AutoCloseable {
     private final IdentityFile identity;
     private final boolean isNew;
     private volatile Optional<Outdated> outdated;
+    private volatile Optional<KnownRecovery> knownRecovery;
     private final WriteAheadLog log;
     private final CompletableFuture<IOException> diskFailure;
 
@@ -64,7 +66,7 @@ public final class DataDirectory implements AutoCloseable {
             Closeable release,
             IdentityFile identity,
             boolean isNew,
-            Optional<Outdated> outdated,
+            Optional<Outdated> outdated, Optional<KnownRecovery> knownRecovery,
             WriteAheadLog log,
             CompletableFuture<IOException> diskFailure) {
         this.diskFailure = diskFailure;
@@ -73,6 +75,7 @@ public final class DataDirectory implements AutoCloseable {
         this.identity = identity;
         this.isNew = isNew;
         this.outdated = outdated;
+this.knownRecovery = knownRecovery;
         this.log = log;
     }
 
@@ -121,11 +124,12 @@ public final class DataDirectory implements AutoCloseable {
             requireSame(birth, identity);
             requireNotCondemned(directory);
             Optional<Outdated> outdated = isNew ? Optional.empty() : OutdatedFile.read(disk);
+Optional<KnownRecovery> known = isNew ? Optional.empty() : OutdatedFile.readRecovery(disk);
             if (group == null) {
                 GroupsDirectory.requireComplete(disk);
                 WriteAheadLog log = recover(disk, identity, name, tailBytes, segmentBytes, null);
                 var unused = diskFailure.thenAccept(log::halt);
-                return new DataDirectory(directory, lock::close, identity, isNew, outdated, log, diskFailure);
+                return new DataDirectory(directory, lock::close, identity, isNew, outdated, known, log, diskFailure);
             }
             WriteAheadLog log = group.open(
                     disk, identity.incarnation(), () -> recover(disk, identity, name, tailBytes, segmentBytes, group));
@@ -138,7 +142,7 @@ public final class DataDirectory implements AutoCloseable {
                     () -> group.end(disk, identity.incarnation()),
                     identity,
                     isNew,
-                    outdated,
+outdated, known,
                     log,
                     diskFailure);
         } catch (IOException failure) {
@@ -179,6 +183,7 @@ public final class DataDirectory implements AutoCloseable {
                     requireNotCondemned(directory);
                     data.requireUsable();
                     var unused = OutdatedFile.read(new FileDisk(directory));
+var unusedRecovery = OutdatedFile.readRecovery(new FileDisk(directory));
                     return Optional.of(data.birth());
                 }
             }
@@ -242,6 +247,15 @@ public final class DataDirectory implements AutoCloseable {
     void storeOutdated(Optional<Outdated> proof) throws IOException {
         OutdatedFile.write(new FileDisk(directory, diskFailure::complete), proof);
         outdated = proof;
+    }
+
+    Optional<KnownRecovery> knownRecovery() {
+        return knownRecovery;
+    }
+
+    void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {
+        OutdatedFile.writeRecovery(new FileDisk(directory, diskFailure::complete), recovery);
+        knownRecovery = recovery;
     }
 
     ProgramFiles programFiles() {
@@ -355,9 +369,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         // An operator may have deleted only the identity and the log.
         disk.delete(OutdatedFile.NAME);
-        if (disk.list().contains(ProgramFiles.LAST_RUN)) {
-            disk.delete(ProgramFiles.LAST_RUN);
-        }
+for (String name : disk.list()) { if (name.equals(ProgramFiles.LAST_RUN) || name.equals(OutdatedFile.RECOVERY)) { disk.delete(name); } }
         long incarnation = RANDOM.nextLong(1, Member.NO_DISK);
         LogRecovery.create(disk, EntryId.requireInRange("incarnation", incarnation), segmentBytes);
         IdentityFile identity = new IdentityFile(birth, incarnation);

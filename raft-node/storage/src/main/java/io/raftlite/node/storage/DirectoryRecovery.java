@@ -41,6 +41,11 @@ public final class DirectoryRecovery {
         }
     }
 
+    /** Overrules the proof that a recovery has left a directory behind, and returns whether it had one. */
+    public static boolean reinstate(OfflineData data) throws IOException {
+        return data.reinstate();
+    }
+
     private static String now() {
         return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     }

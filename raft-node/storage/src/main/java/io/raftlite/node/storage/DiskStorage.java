@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.Outdated;
@@ -103,6 +104,21 @@ public final class DiskStorage implements MemberStorage {
     @Override
     public void storeOutdated(Optional<Outdated> proof) throws IOException {
         data.storeOutdated(proof);
+    }
+
+    @Override
+    public Optional<KnownRecovery> knownRecovery() {
+        return data.knownRecovery();
+    }
+
+    @Override
+    public void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {
+        data.storeKnownRecovery(recovery);
+    }
+
+    @Override
+    public boolean keepsKnownRecovery() {
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
@@ -324,6 +325,16 @@ public final class OfflineData implements AutoCloseable {
     public void carryOut(RecoveryPlan plan) throws IOException {
         DataDirectory.write(files, plan.identity());
         OwnerOnlyFiles.keepOwner(directory);
+    }
+
+    /** See {@link DirectoryRecovery#reinstate}. */
+    boolean reinstate() throws IOException {
+        Optional<KnownRecovery> proof = OutdatedFile.readRecovery(files).filter(known -> !known.isOverruled());
+        if (proof.isPresent()) {
+            OutdatedFile.writeRecovery(files, proof.map(KnownRecovery::overruled));
+            OwnerOnlyFiles.keepOwner(directory);
+        }
+        return proof.isPresent();
     }
 
     @Override

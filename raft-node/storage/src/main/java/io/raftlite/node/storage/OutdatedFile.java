@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.EntryId;
 import io.raftlite.Outdated;
 import java.io.IOException;
@@ -10,46 +11,71 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/** The file with the proof that a directory is {@link Outdated}. It is apart from identity and log, so release 1.5 ignores it. */
+/** The files with the proof that a directory is {@link Outdated}, and with its {@link KnownRecovery}. They are apart from identity and log, so earlier releases ignore them. */
 final class OutdatedFile {
     static final String NAME = "outdated";
+    static final String RECOVERY = "left-out";
     static final String TEMPORARY = "outdated.tmp";
 
     private static final int MAX_BYTES = 256;
     private static final Pattern LINE = Pattern.compile(
             "((REMOVED|BARRED|SUPERSEDED) index=(\\d{1,16}) term=(\\d{1,16}) recoveries=(\\d{1,16})) crc32c=(\\w+)\\s*");
 
+    private static final Pattern RECOVERY_LINE = Pattern.compile(
+            "(survivor=(\\d{1,16}) recoveries=(\\d{1,16}) overruled=(true|false)) crc32c=(\\w+)\\s*");
+
     private OutdatedFile() {}
 
     static Optional<Outdated> read(Disk disk) throws IOException {
-        if (!disk.list().contains(NAME)) {
+        return readLine(disk, NAME, LINE).map(line -> {
+            EntryId at = new EntryId(Long.parseLong(line.group(3)), Long.parseLong(line.group(4)));
+            return new Outdated(Outdated.Cause.valueOf(line.group(2)), at, Long.parseLong(line.group(5)));
+        });
+    }
+
+    static Optional<KnownRecovery> readRecovery(Disk disk) throws IOException {
+        return readLine(disk, RECOVERY, RECOVERY_LINE).map(line -> new KnownRecovery(
+                Long.parseLong(line.group(2)), Long.parseLong(line.group(3)), Boolean.parseBoolean(line.group(4))));
+    }
+
+    private static Optional<Matcher> readLine(Disk disk, String name, Pattern pattern) throws IOException {
+        if (!disk.list().contains(name)) {
             return Optional.empty();
         }
-        try (Disk.File file = disk.open(NAME)) {
+        try (Disk.File file = disk.open(name)) {
             ByteBuffer bytes = file.read(0, Math.min(MAX_BYTES, file.sizeBytes()));
-            Matcher line = LINE.matcher(StandardCharsets.UTF_8.decode(bytes));
-            if (!line.matches() || !line.group(6).equals(checksum(line.group(1)))) {
-                throw new DamagedDataException("its file '" + NAME + "' is damaged");
+            Matcher line = pattern.matcher(StandardCharsets.UTF_8.decode(bytes));
+            if (!line.matches() || !line.group(line.groupCount()).equals(checksum(line.group(1)))) {
+                throw new DamagedDataException("its file '" + name + "' is damaged");
             }
-            EntryId at = new EntryId(Long.parseLong(line.group(3)), Long.parseLong(line.group(4)));
-            return Optional.of(new Outdated(Outdated.Cause.valueOf(line.group(2)), at, Long.parseLong(line.group(5))));
+            return Optional.of(line);
         }
     }
 
-    /** Replaces or deletes the file atomically. */
     static void write(Disk disk, Optional<Outdated> proof) throws IOException {
-        if (proof.isPresent()) {
-            DataDirectory.replace(disk, TEMPORARY, NAME, encode(proof.get()));
+        writeLine(disk, NAME, proof.map(OutdatedFile::encode));
+    }
+
+    static void writeRecovery(Disk disk, Optional<KnownRecovery> recovery) throws IOException {
+        writeLine(disk, RECOVERY, recovery.map(OutdatedFile::encode));
+    }
+
+    /** Replaces or deletes a file atomically. */
+    private static void writeLine(Disk disk, String name, Optional<String> text) throws IOException {
+        if (text.isPresent()) {
+            DataDirectory.replace(disk, TEMPORARY, name, text.get() + " crc32c=" + checksum(text.get()) + "\n");
         } else {
-            disk.delete(NAME);
+            disk.delete(name);
         }
         disk.fsyncDirectory();
     }
 
     private static String encode(Outdated proof) {
-        String text = proof.cause() + " index=" + proof.at().index() + " term="
-                + proof.at().term() + " recoveries=" + proof.recoveries();
-        return text + " crc32c=" + checksum(text) + "\n";
+        return proof.cause() + " index=" + proof.at().index() + " term=" + proof.at().term() + " recoveries=" + proof.recoveries();
+    }
+
+    private static String encode(KnownRecovery known) {
+        return "survivor=" + known.survivorDisk() + " recoveries=" + known.recoveries() + " overruled=" + known.isOverruled();
     }
 
     private static String checksum(String text) {

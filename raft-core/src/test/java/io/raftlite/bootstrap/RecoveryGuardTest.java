@@ -1,0 +1,130 @@
+package io.raftlite.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Configuration;
+import io.raftlite.EntryId;
+import io.raftlite.Envelope;
+import io.raftlite.Member;
+import io.raftlite.Message;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A starts with the voter C and the standby S. */
+class RecoveryGuardTest {
+    private static final NodeId A = NodeId.of("A");
+    private static final NodeId C = NodeId.of("C");
+    private static final NodeId S = NodeId.of("S");
+    private static final long DISK = 7;
+    private static final PeerDisk RECOVERED = new PeerDisk(DISK, 1);
+    private static final KnownRecovery PROOF = new KnownRecovery(DISK, 0, false);
+    private static final Message PRE_VOTE = new Message.PreVoteRequest(new Envelope("c", C, A, 2, 1, 1), 2, new EntryId(5, 1));
+
+    private final List<Message> released = new ArrayList<>();
+    private Configuration members = members(DISK, 0);
+    private long nanos;
+    private long announced;
+    private RecoveryGuard guard = start(Optional.empty());
+
+    private static Configuration members(long standbyDisk, long recoveries) {
+        return new Configuration(List.of(new Member(A, "a", Member.Kind.VOTER, 1), new Member(C, "c", Member.Kind.VOTER, 2), new Member(S, "s", Member.Kind.LEARNER, standbyDisk)), List.of(), recoveries);
+    }
+
+    private Status status(NodeId leader) {
+        return new Status(A, Status.RoleName.FOLLOWER, 1, NodeId.NONE, leader, 5, 5, 5, 5, members, 2, EntryId.ZERO, 1, NodeId.NONE, false, 0, List.of(), false, 9, 2);
+    }
+
+    private RecoveryGuard start(Optional<KnownRecovery> stored) {
+        RecoveryGuard started = new RecoveryGuard(status(NodeId.NONE), stored, Duration.ofNanos(10), () -> nanos, released::add, disk -> announced = disk);
+        started.askFirst();
+        started.follow(status(NodeId.NONE));
+        return started;
+    }
+
+    private void respond(NodeId member, PeerDisk disk) {
+        guard.onDisk(member, disk);
+        guard.follow(status(NodeId.NONE));
+    }
+
+    @Test
+    void a_vote_waits_until_each_request_has_ended() {
+        respond(C, new PeerDisk(2, 0));
+        assertThat(guard.passes(PRE_VOTE)).isFalse();
+
+        respond(S, PeerDisk.UNKNOWN);
+
+        assertThat(released).containsExactly(PRE_VOTE);
+    }
+
+    @Test
+    void a_silent_member_costs_two_election_timeouts_and_its_late_proof_counts() {
+        nanos = 20;
+        guard.follow(status(NodeId.NONE));
+        assertThat(guard.passes(PRE_VOTE)).isTrue();
+
+        guard.onDisk(S, RECOVERED);
+
+        assertThat(guard.passes(PRE_VOTE)).isFalse();
+    }
+
+    @Test
+    void the_recovery_of_another_disk_proves_nothing() {
+        respond(S, new PeerDisk(DISK + 1, 1));
+
+        assertThat(guard.known()).isEmpty();
+    }
+
+    @Test
+    void a_member_that_learns_between_two_leaders_keeps_voting() {
+        guard.follow(status(C));
+        guard.follow(status(NodeId.NONE));
+
+        respond(S, RECOVERED);
+
+        assertThat(guard.passes(PRE_VOTE)).isTrue();
+    }
+
+    @Test
+    void a_leader_overrules_the_proof() {
+        guard = start(Optional.of(PROOF));
+
+        guard.follow(status(C));
+
+        assertThat(guard.known()).contains(PROOF.overruled());
+        assertThat(announced).isEqualTo(DISK);
+    }
+
+    @Test
+    void an_ended_drill_is_still_announced_but_does_not_excuse_the_next_recovery() {
+        members = members(DISK + 1, 0);
+        guard = start(Optional.of(PROOF.overruled()));
+        assertThat(announced).isEqualTo(DISK);
+        guard.onOverruled(C, DISK);
+
+        respond(S, new PeerDisk(DISK + 1, 1));
+
+        assertThat(guard.isLeftBehind()).isTrue();
+    }
+
+    @Test
+    void a_drill_is_forgotten_when_its_disk_is_back_from_a_copy() {
+        guard = start(Optional.of(PROOF.overruled()));
+        guard.onOverruled(C, DISK);
+
+        respond(S, new PeerDisk(DISK, 0));
+
+        assertThat(guard.known()).isEmpty();
+    }
+
+    @Test
+    void a_recovery_of_this_copy_voids_the_proof() {
+        members = members(DISK, 1);
+
+        assertThat(start(Optional.of(PROOF)).known()).isEmpty();
+    }
+}
