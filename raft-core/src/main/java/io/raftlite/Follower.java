@@ -138,8 +138,8 @@ final class Follower extends Role {
     }
 
     void expireTimer(long now) {
-deadlineNanos = Math.min(deadlineNanos, now);
-}
+        deadlineNanos = Math.min(deadlineNanos, now);
+    }
 
     @Override
     void tick(long now) {

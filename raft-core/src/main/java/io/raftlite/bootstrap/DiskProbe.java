@@ -1,6 +1,6 @@
 package io.raftlite.bootstrap;
 
-/** The transport of a driver that reports {@link EvidenceListener#onDisk}. */
+/** Makes a transport report {@link EvidenceListener#onDisk}. */
 public interface DiskProbe {
 
     /** See {@link MemberBootstrap.Host#askMembers}. */

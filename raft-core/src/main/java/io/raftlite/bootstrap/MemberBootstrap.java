@@ -1,6 +1,5 @@
 package io.raftlite.bootstrap;
 
-import java.util.Optional;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -15,6 +14,7 @@ import io.raftlite.replica.Replica;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,7 +74,12 @@ public final class MemberBootstrap {
      *
      * @param initial the founders; empty for a member that has joined
      */
-    public record Settings(RaftConfig config, Configuration initial, boolean isWiped, Optional<KnownRecovery> recovery, LogLimit lines) {}
+    public record Settings(
+            RaftConfig config,
+            Configuration initial,
+            boolean isWiped,
+            Optional<KnownRecovery> recovery,
+            LogLimit lines) {}
 
     private static final Logger logger = LoggerFactory.getLogger(MemberBootstrap.class);
 
@@ -121,9 +126,13 @@ public final class MemberBootstrap {
             replica.markWiped();
         }
         Status first = replica.status();
-        this.recovery = new RecoveryGuard(first, settings.recovery, settings.config.electionTimeout(), clock, effects::release, host::askMembers);
+        this.recovery = new RecoveryGuard(
+                first, settings.recovery, settings.config.electionTimeout(), clock, effects::release, host::askMembers);
         // A member that has joined may still replay the configurations from before a recovery.
-        boolean isMember = first.configuration().member(first.self()).filter(self -> self.incarnation() == 0 || self.incarnation() == settings.config.incarnation()).isPresent();
+        boolean isMember = first.configuration()
+                .member(first.self())
+                .filter(self -> self.incarnation() == 0 || self.incarnation() == settings.config.incarnation())
+                .isPresent();
         if (host.reportsDisks() && isMember) {
             recovery.askFirst();
         }
@@ -149,7 +158,8 @@ public final class MemberBootstrap {
 
     private void executeRecovery(Status status) {
         // The only voter needs no message, so the guard cannot stop it.
-        boolean waitsAlone = recovery.holdsElections() && status.configuration().voters().equals(List.of(status.self()));
+        boolean waitsAlone =
+                recovery.holdsElections() && status.configuration().voters().equals(List.of(status.self()));
         replica.holdBack(waitsAlone, recovery.isLeftBehind());
         if (recovery.known().equals(loggedRecovery)) {
             return;

@@ -4,9 +4,15 @@ package io.raftlite.bootstrap;
  * What the response of a member shows of its disk.
  *
  * @param recoveries how often the log on that disk was recovered from a lost majority
+ * @param isPending whether the last recovery has had no leader yet. It can still be withdrawn, so it binds nobody; but a drill may get
+ *     its leader just while production restarts, so it is overruled already
  */
-public record PeerDisk(long incarnation, long recoveries) {
+public record PeerDisk(long incarnation, long recoveries, boolean isPending) {
 
     /** The request has failed, or the response shows no log. */
     public static final PeerDisk UNKNOWN = new PeerDisk(0, 0);
+
+    public PeerDisk(long incarnation, long recoveries) {
+        this(incarnation, recoveries, false);
+    }
 }

@@ -95,16 +95,17 @@ public final class RecoveryGuard {
 
     /** See {@link EvidenceListener#onOverruled}. */
     public void onOverruled(NodeId member, long survivorDisk) {
-overruledBy.put(member, survivorDisk);
-// The survivor's last response may be from before that change.
-ask.accept(announcedDisk);
+        overruledBy.put(member, survivorDisk);
+        // The survivor's last response may be from before that change.
+        ask.accept(announcedDisk);
         hasNews = true;
     }
 
     /** Takes the status after a step. Cheap while nothing changes. */
     @SuppressWarnings("ReferenceEquality") // Most steps keep the object of the configuration.
     void follow(Status now) {
-        hasNews |= now.configuration() != status.configuration() || !now.leader().equals(status.leader());
+        hasNews |=
+                now.configuration() != status.configuration() || !now.leader().equals(status.leader());
         status = now;
         isStarting &= now.leader().isNone();
         if (hasNews) {
@@ -137,7 +138,9 @@ ask.accept(announcedDisk);
         overruledBy.keySet().removeIf(id -> !members.contains(id));
         known = known.filter(this::isOfThisLog).filter(own -> !own.isOverruled() || !isBack(own.survivorDisk()));
         // The record of a survivor that was removed stays only for the members that have missed the removal.
-        if (known.filter(KnownRecovery::isOverruled).flatMap(own -> own.survivorIn(members)).isPresent()) {
+        if (known.filter(KnownRecovery::isOverruled)
+                .flatMap(own -> own.survivorIn(members))
+                .isPresent()) {
             return;
         }
         Optional<KnownRecovery> overruled = recordedPeers()
@@ -166,21 +169,26 @@ ask.accept(announcedDisk);
     private boolean isRecovered(Member peer) {
         PeerDisk disk = responses.getOrDefault(peer.id(), PeerDisk.UNKNOWN);
         return disk.incarnation() == peer.incarnation()
+                && !(disk.isPending() && status.leader().isNone())
                 && disk.recoveries() > status.configuration().recoveries();
     }
 
     /** Returns whether a drill has ended with a copy of the directory from before it. The next recovery of that disk counts again. */
     private boolean isBack(long survivorDisk) {
-        return responses.containsValue(new PeerDisk(survivorDisk, status.configuration().recoveries()));
+        return responses.containsValue(
+                new PeerDisk(survivorDisk, status.configuration().recoveries()));
     }
 
     private Stream<Member> recordedPeers() {
         return status.configuration().members().stream()
-                .filter(member -> !member.id().equals(status.self()) && member.incarnation() != 0 && !member.isForgetful());
+                .filter(member ->
+                        !member.id().equals(status.self()) && member.incarnation() != 0 && !member.isForgetful());
     }
 
     private void announce() {
-        long disk = known.filter(KnownRecovery::isOverruled).map(KnownRecovery::survivorDisk).orElse(0L);
+        long disk = known.filter(KnownRecovery::isOverruled)
+                .map(KnownRecovery::survivorDisk)
+                .orElse(0L);
         if (disk != announcedDisk) {
             announcedDisk = disk;
             ask.accept(disk);
@@ -194,7 +202,8 @@ ask.accept(announcedDisk);
         }
         NodeId sender = message.envelope().from();
         if (awaitsResponses && status.configuration().contains(sender)) {
-            held.removeIf(older -> older.getClass() == message.getClass() && older.envelope().from().equals(sender));
+            held.removeIf(older -> older.getClass() == message.getClass()
+                    && older.envelope().from().equals(sender));
             held.add(message);
         }
         return false;

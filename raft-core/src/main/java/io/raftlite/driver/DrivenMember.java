@@ -1,6 +1,5 @@
 package io.raftlite.driver;
 
-import io.raftlite.bootstrap.DiskProbe;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -10,6 +9,7 @@ import io.raftlite.Outdated;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.bootstrap.DiskProbe;
 import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
@@ -94,8 +94,11 @@ final class DrivenMember extends ScheduledLoop {
     void start(Start with, MemberTransport transport) {
         Transport messages = message -> send(transport, message);
         SnapshotDownloads downloads = new SnapshotDownloads(name, transport, with.storage, this, background);
-Optional<DiskProbe> probe = transport.diskProbe().filter(any -> with.storage.keepsKnownRecovery());
-        DriverBootstrap bootstrap = new DriverBootstrap(with.config, with.initial, with.policy, messages, probe, clock());
+        // The storage of a program keeps no files of this library, so it would forget a drill.
+        Optional<DiskProbe> probe =
+                transport.diskProbe().filter(any -> with.storage.programStore().isPresent());
+        DriverBootstrap bootstrap =
+                new DriverBootstrap(with.config, with.initial, with.policy, messages, probe, clock());
         Replica.Options options = new Replica.Options(LogLimit.NONE, Optional.empty());
         MemberAssembly assembly = new MemberAssembly(
                 new MemberAssembly.Parts(

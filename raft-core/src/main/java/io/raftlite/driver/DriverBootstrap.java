@@ -1,8 +1,5 @@
 package io.raftlite.driver;
 
-import io.raftlite.bootstrap.DiskProbe;
-import io.raftlite.bootstrap.RecoveryGuard;
-import java.util.Optional;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -16,13 +13,16 @@ import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.bootstrap.BootstrapGuard;
 import io.raftlite.bootstrap.Decision;
+import io.raftlite.bootstrap.DiskProbe;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.bootstrap.Reason;
+import io.raftlite.bootstrap.RecoveryGuard;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +61,14 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     private boolean hasAsked;
     private long nextAnnouncementNanos;
 
-    DriverBootstrap(RaftConfig config, Configuration initial, Bootstrap policy, Transport transport, Optional<DiskProbe> probe, Clock clock) {
-this.probe = probe;
+    DriverBootstrap(
+            RaftConfig config,
+            Configuration initial,
+            Bootstrap policy,
+            Transport transport,
+            Optional<DiskProbe> probe,
+            Clock clock) {
+        this.probe = probe;
         this.config = config;
         this.initial = initial;
         this.policy = policy;
@@ -82,8 +88,8 @@ this.probe = probe;
     }
 
     RecoveryGuard recovery() {
-return bootstrap().recovery();
-}
+        return bootstrap().recovery();
+    }
 
     private Status status() {
         return Objects.requireNonNull(published);

@@ -1,6 +1,5 @@
 package io.raftlite.driver;
 
-import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.Message;
@@ -9,6 +8,7 @@ import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
@@ -100,11 +100,12 @@ public final class MemberAssembly {
         replica.useSchema(program.program().schema(), guard.addedCommands());
         storage.skipLostEntries(replica);
         this.outdated = new OutdatedMark<>(config.name(), storage.outdated(), storage::storeOutdated, threads.clock);
-this.recovery = new OutdatedMark<>(config.name(), storage.knownRecovery(), storage::storeKnownRecovery, threads.clock);
+        this.recovery =
+                new OutdatedMark<>(config.name(), storage.knownRecovery(), storage::storeKnownRecovery, threads.clock);
         outdated.current().ifPresent(replica::markOutdated);
         outdated.follow(replica.outdated());
-        MemberBootstrap.Settings settings =
-                new MemberBootstrap.Settings(config, parts.initial, storage.isWiped(), recovery.current(), parts.options.lines());
+        MemberBootstrap.Settings settings = new MemberBootstrap.Settings(
+                config, parts.initial, storage.isWiped(), recovery.current(), parts.options.lines());
         this.bootstrap = new MemberBootstrap(settings, parts.host, effectsOn(storage), replica, threads.clock);
         this.files = storage.checks();
         this.monitor = new FileMonitor(config.name(), files, loop, threads.clock);

@@ -1,12 +1,12 @@
 package io.raftlite.driver;
 
-import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.Outdated;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
@@ -90,11 +90,6 @@ public interface MemberStorage extends Closeable {
 
     /** For this library only: stores or deletes the record of a recovery that has left this data out, durably. */
     default void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {}
-
-    /** For this library only: returns whether it keeps that record. A member that would forget a drill must not stop for one. */
-    default boolean keepsKnownRecovery() {
-        return false;
-    }
 
     /** For this library only: returns where the schema and the checksum of results are kept. Without them, no changed program is noticed. */
     default Optional<ProgramStore> programStore() {

@@ -1,13 +1,13 @@
 package io.raftlite.driver;
 
-import io.raftlite.bootstrap.DiskProbe;
-import java.util.Optional;
 import io.raftlite.Ready;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.bootstrap.DiskProbe;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /**
  * A transport that starts and ends with its member, and follows its configuration. {@code HttpMemberTransport} of the artifact

@@ -1,7 +1,6 @@
 package io.raftlite.driver;
 
 import io.raftlite.Clock;
-import io.raftlite.Outdated;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

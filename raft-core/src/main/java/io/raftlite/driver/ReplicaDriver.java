@@ -1,6 +1,5 @@
 package io.raftlite.driver;
 
-import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
@@ -17,6 +16,7 @@ import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.MemoryStorage;
@@ -167,15 +167,15 @@ public final class ReplicaDriver {
                 loop.call(replica -> loop.bootstrap().onCall(caller, evidence));
             }
 
-    @Override
-    public void onDisk(NodeId peer, PeerDisk disk) {
-loop.call(replica -> loop.bootstrap().recovery().onDisk(peer, disk));
-}
+            @Override
+            public void onDisk(NodeId peer, PeerDisk disk) {
+                loop.call(replica -> loop.bootstrap().recovery().onDisk(peer, disk));
+            }
 
-    @Override
-    public void onOverruled(NodeId peer, long survivorDisk) {
-loop.call(replica -> loop.bootstrap().recovery().onOverruled(peer, survivorDisk));
-}
+            @Override
+            public void onOverruled(NodeId peer, long survivorDisk) {
+                loop.call(replica -> loop.bootstrap().recovery().onOverruled(peer, survivorDisk));
+            }
 
             @Override
             public void onBar(Handshake caller) {

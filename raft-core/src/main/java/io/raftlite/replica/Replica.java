@@ -339,9 +339,13 @@ public final class Replica {
 
     /** See {@link Raft#limitPriority}. */
     public void limitPriority(int limit) {
-calls.run(() -> { raft.limitPriority(limit);
-priorityLimit = limit;
-if (holdsElections) { raft.limitPriority(0); } });
+        calls.run(() -> {
+            raft.limitPriority(limit);
+            priorityLimit = limit;
+            if (holdsElections) {
+                raft.limitPriority(0);
+            }
+        });
     }
 
     /** For this library only: keeps a copy that may be outdated from starting elections, and from serving reads. */

@@ -23,7 +23,8 @@ class RecoveryGuardTest {
     private static final long DISK = 7;
     private static final PeerDisk RECOVERED = new PeerDisk(DISK, 1);
     private static final KnownRecovery PROOF = new KnownRecovery(DISK, 0, false);
-    private static final Message PRE_VOTE = new Message.PreVoteRequest(new Envelope("c", C, A, 2, 1, 1), 2, new EntryId(5, 1));
+    private static final Message PRE_VOTE =
+            new Message.PreVoteRequest(new Envelope("c", C, A, 2, 1, 1), 2, new EntryId(5, 1));
 
     private final List<Message> released = new ArrayList<>();
     private Configuration members = members(DISK, 0);
@@ -32,15 +33,47 @@ class RecoveryGuardTest {
     private RecoveryGuard guard = start(Optional.empty());
 
     private static Configuration members(long standbyDisk, long recoveries) {
-        return new Configuration(List.of(new Member(A, "a", Member.Kind.VOTER, 1), new Member(C, "c", Member.Kind.VOTER, 2), new Member(S, "s", Member.Kind.LEARNER, standbyDisk)), List.of(), recoveries);
+        return new Configuration(
+                List.of(
+                        new Member(A, "a", Member.Kind.VOTER, 1),
+                        new Member(C, "c", Member.Kind.VOTER, 2),
+                        new Member(S, "s", Member.Kind.LEARNER, standbyDisk)),
+                List.of(),
+                recoveries);
     }
 
     private Status status(NodeId leader) {
-        return new Status(A, Status.RoleName.FOLLOWER, 1, NodeId.NONE, leader, 5, 5, 5, 5, members, 2, EntryId.ZERO, 1, NodeId.NONE, false, 0, List.of(), false, 9, 2);
+        return new Status(
+                A,
+                Status.RoleName.FOLLOWER,
+                1,
+                NodeId.NONE,
+                leader,
+                5,
+                5,
+                5,
+                5,
+                members,
+                2,
+                EntryId.ZERO,
+                1,
+                NodeId.NONE,
+                false,
+                0,
+                List.of(),
+                false,
+                9,
+                2);
     }
 
     private RecoveryGuard start(Optional<KnownRecovery> stored) {
-        RecoveryGuard started = new RecoveryGuard(status(NodeId.NONE), stored, Duration.ofNanos(10), () -> nanos, released::add, disk -> announced = disk);
+        RecoveryGuard started = new RecoveryGuard(
+                status(NodeId.NONE),
+                stored,
+                Duration.ofNanos(10),
+                () -> nanos,
+                released::add,
+                disk -> announced = disk);
         started.askFirst();
         started.follow(status(NodeId.NONE));
         return started;
@@ -126,5 +159,15 @@ class RecoveryGuardTest {
         members = members(DISK, 1);
 
         assertThat(start(Optional.of(PROOF)).known()).isEmpty();
+    }
+
+    @Test
+    void a_recovery_without_a_leader_binds_nobody_but_is_overruled() {
+        respond(S, new PeerDisk(DISK, 1, true));
+        assertThat(guard.known()).isEmpty();
+
+        guard.follow(status(C));
+
+        assertThat(guard.known()).contains(PROOF.overruled());
     }
 }

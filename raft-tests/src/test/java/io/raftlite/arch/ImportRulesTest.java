@@ -214,7 +214,7 @@ final class ImportRulesTest {
                     PROTOCOL,
                     BOOTSTRAP + ".Evidence",
                     BOOTSTRAP + ".Evidence$Kind",
-BOOTSTRAP + ".PeerDisk",
+                    BOOTSTRAP + ".PeerDisk",
                     "java.io",
                     "java.lang.ref",
                     "java.net.URI",

@@ -229,7 +229,8 @@ class DriverOverHttpTest {
     @Tag("long")
     void a_recovered_member_ignores_its_old_cluster_and_takes_a_new_member() throws Exception {
         IDS.forEach(id -> start(id, id));
-        await().atMost(RunningProcess.LIMIT).until(() -> members.get("B").status().configuration().members().stream().allMatch(member -> member.incarnation() != 0));
+        await().atMost(RunningProcess.LIMIT).until(() -> members.get("B").status().configuration().members().stream()
+                .allMatch(member -> member.incarnation() != 0));
         write("kept");
         await().atMost(RunningProcess.LIMIT).until(() -> machines.get("A").text.equals("kept"));
         for (String id : IDS) {
@@ -248,7 +249,9 @@ class DriverOverHttpTest {
         assertThat(survivor.status().term()).isLessThan(5_000);
 
         start("B", "B");
-        await().atMost(RunningProcess.LIMIT).untilAsserted(() -> assertThat(directory.resolve("B/left-out")).content().contains("overruled=false"));
+        await().atMost(RunningProcess.LIMIT)
+                .untilAsserted(() ->
+                        assertThat(directory.resolve("B/left-out")).content().contains("overruled=false"));
         stop("B");
 
         start("B", "new disk", ReplicaDriver.Builder::join);

@@ -1,6 +1,5 @@
 package io.raftlite.endtoend;
 
-import io.raftlite.node.cli.OfflineRecovery;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -22,6 +21,7 @@ import io.raftlite.node.NodeInternals;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.cli.OfflineRecovery;
 import io.raftlite.node.storage.OfflineGroups;
 import io.raftlite.ports.LocalNodes;
 import io.raftlite.sim.Registers;
@@ -374,19 +374,22 @@ class RecoverTest {
     @ParameterizedTest
     @CsvSource({"false, JSON", "true, STREAM"})
     @Tag("long")
-    void a_drill_stops_nobody_after_a_full_restart_with_a_member_that_has_missed_it(boolean groups, Wire wire) throws Exception {
+    void a_drill_stops_nobody_after_a_full_restart_with_a_member_that_has_missed_it(boolean groups, Wire wire)
+            throws Exception {
         String group = foundWithKey("A,B,C,D,E", groups, wire);
         stop("B,E");
         write(group, "production");
         OfflineRecovery.recoverAlone("B", directory.resolve("B"));
         start("B");
         for (String id : List.of("A", "C", "D")) {
-await().atMost(WAIT).untilAsserted(() -> {
-// A quiescent leader calls a silent voter only once a minute.
-catchUp(id, group);
-assertThat(conditions(id, group)).contains(BESIDE); });
+            await().atMost(WAIT).untilAsserted(() -> {
+                // A quiescent leader calls a silent voter only once a minute.
+                catchUp(id, group);
+                assertThat(conditions(id, group)).contains(BESIDE);
+            });
         }
         stop("A,C,D");
+        catchUp("B", group);
         start("E");
         awaitCondition("E", group, LEFT_BEHIND);
 
@@ -405,7 +408,8 @@ assertThat(conditions(id, group)).contains(BESIDE); });
         if (groups) {
             create(group, ids);
         }
-        await().atMost(WAIT).until(() -> member("A", group).status().configuration().members().stream().allMatch(member -> member.incarnation() != 0));
+        await().atMost(WAIT).until(() -> member("A", group).status().configuration().members().stream()
+                .allMatch(member -> member.incarnation() != 0));
         write(group, "old");
         for (String id : addresses.keySet()) {
             catchUp(id, group);

@@ -191,8 +191,13 @@ final class LifecycleMutants {
                         "",
                         "a plan stays true"),
                 of(
-"a lost majority returns without asking", "bootstrap/MemberBootstrap.java", "recovery.askFirst();", "", "one log"),
-of("a survivor does not ask the lost nodes again",
+                        "a lost majority returns without asking",
+                        "bootstrap/MemberBootstrap.java",
+                        "recovery.askFirst();",
+                        "",
+                        "one log"),
+                of(
+                        "a survivor does not ask the lost nodes again",
                         "node/recovery/PlanApplier.java",
                         "if (decision.action() == Reason.Action.WAIT) {",
                         "if (decision == null) {",

@@ -1,6 +1,5 @@
 package io.raftlite.node;
 
-import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Handshake;
@@ -16,6 +15,7 @@ import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.MemberBootstrap;
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.bootstrap.Reason;
 import io.raftlite.common.SerialExecutor;
 import io.raftlite.common.Timer;
@@ -322,15 +322,15 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
             loop.execute(() -> member.bootstrap().onCall(caller, evidence));
         }
 
-    @Override
-    public void onDisk(NodeId peer, PeerDisk disk) {
-loop.execute(() -> member.bootstrap().recovery().onDisk(peer, disk));
-}
+        @Override
+        public void onDisk(NodeId peer, PeerDisk disk) {
+            loop.execute(() -> member.bootstrap().recovery().onDisk(peer, disk));
+        }
 
-    @Override
-    public void onOverruled(NodeId peer, long survivorDisk) {
-loop.execute(() -> member.bootstrap().recovery().onOverruled(peer, survivorDisk));
-}
+        @Override
+        public void onOverruled(NodeId peer, long survivorDisk) {
+            loop.execute(() -> member.bootstrap().recovery().onOverruled(peer, survivorDisk));
+        }
 
         @Override
         public void onBar(Handshake caller) {
@@ -352,15 +352,15 @@ loop.execute(() -> member.bootstrap().recovery().onOverruled(peer, survivorDisk)
             transport.askForEvidence();
         }
 
-    @Override
-    public boolean reportsDisks() {
-        return true;
-    }
+        @Override
+        public boolean reportsDisks() {
+            return true;
+        }
 
-    @Override
-    public void askMembers(long overruledDisk) {
-        transport.askForEvidence(overruledDisk);
-    }
+        @Override
+        public void askMembers(long overruledDisk) {
+            transport.diskProbe().askMembers(overruledDisk);
+        }
 
         @Override
         public BootstrapGuard.Timeouts timeouts() {

@@ -188,7 +188,8 @@ final class DataChecker {
                     .orElse(null);
             Object facts = copy + " acknowledges " + number + " at " + applied.index();
             boolean hasJoinedLostNodes = isLeftBehind
-                    && !copy.isSurvivor && checker.recoveries().hasResumed(group)
+                    && !copy.isSurvivor
+                    && checker.recoveries().hasResumed(group)
                     && group.copies.stream().anyMatch(other -> other.isLost() && other.host.hasReturned());
             if (run.excuse(LifecycleExcuse.NEW_COPY_OF_LOST_NODES, hasJoinedLostNodes)) {
                 return;

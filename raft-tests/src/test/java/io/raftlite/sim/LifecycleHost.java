@@ -713,7 +713,9 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public void afterEvent() {
-if (program != null) { program.observeLostCopies(); }
+        if (program != null) {
+            program.observeLostCopies();
+        }
         if (program == null || isLost || hasJoinedRestoredFounder) {
             return;
         }

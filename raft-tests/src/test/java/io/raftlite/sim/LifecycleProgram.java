@@ -242,7 +242,9 @@ final class LifecycleProgram {
         groups.forEach((name, group) -> {
             GroupCopy copy = host.copy(name);
             RaftNode node = group.node();
-            if (copy != null && copy.isLost() && !node.isStopping()
+            if (copy != null
+                    && copy.isLost()
+                    && !node.isStopping()
                     && copy.incarnation == NodeInternals.data(node).incarnation()
                     && NodeInternals.status(node).isLeader()) {
                 run.checker().recoveries().leadsAfterLoss(copy, NodeInternals.status(node));

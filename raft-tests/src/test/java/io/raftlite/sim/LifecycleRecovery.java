@@ -59,6 +59,9 @@ final class LifecycleRecovery {
     private boolean hasBegun;
     private boolean isRecovering;
 
+    /** Whether all lost nodes come back after the recovery. */
+    private boolean isPowerCut;
+
     LifecycleRecovery(LifecycleRun run, LifecycleWorkload workload, Lots random, Lots rivals) {
         this.run = run;
         this.checker = run.checker();
@@ -134,6 +137,10 @@ final class LifecycleRecovery {
         }
         isRecovering = false;
         hasBegun = false;
+        if (isPowerCut) {
+            // The next disaster would wipe them before they can hold an election.
+            run.threads().await(() -> !run.hasFaults(), 5 * SECOND + 4 * run.settings().electionTimeout().toNanos());
+        }
     }
 
     /** Returns the members with the data of the cluster; none if that has broken the rules of Raft, or has a second log. */
@@ -230,8 +237,9 @@ final class LifecycleRecovery {
         lost.forEach(host -> checker.voters().calledLost(host.id()));
         checker.recoveries().forgetPlans();
         checker.recoveries().lost(survivors);
+        isPowerCut = rivals.happens(0.5);
         for (LifecycleHost host : lost) {
-            if (random.happens(0.5)) {
+            if (random.happens(0.5) || isPowerCut) {
                 returnLater(host);
             }
         }

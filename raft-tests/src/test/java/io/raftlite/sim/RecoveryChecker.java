@@ -200,7 +200,8 @@ final class RecoveryChecker {
         if (status.configuration().recoveries() >= group.committed.recoveries()) {
             resumed.add(group);
         } else if (resumed.add(group)) {
-            boolean couldAsk = group.copies.stream().anyMatch(survivor -> couldAsk(lost.host, status.configuration(), survivor));
+            boolean couldAsk =
+                    group.copies.stream().anyMatch(survivor -> couldAsk(lost.host, status.configuration(), survivor));
             checker.require(!couldAsk, group, "a lost majority elects a leader beside the recovered cluster", lost);
             run.excuse(LifecycleExcuse.SURVIVORS_OUT_OF_REACH, true);
         }
@@ -208,8 +209,12 @@ final class RecoveryChecker {
 
     private boolean couldAsk(LifecycleHost asker, Configuration members, GroupCopy survivor) {
         long startNanos = run.eventQueue().now() - asker.uptimeNanos();
-        return survivor.isKept() && survivor.isCurrent() && survivor.runs()
-                && members.member(survivor.id()).filter(member -> member.incarnation() == survivor.incarnation).isPresent()
+        return survivor.isKept()
+                && survivor.isCurrent()
+                && survivor.runs()
+                && members.member(survivor.id())
+                        .filter(member -> member.incarnation() == survivor.incarnation)
+                        .isPresent()
                 && survivor.runsSinceNanos < startNanos
                 && continuedNanos.getOrDefault(survivor, Long.MAX_VALUE) < startNanos
                 && run.reachability().servingNanos(asker, survivor.host) > asker.uptimeNanos();
@@ -319,9 +324,11 @@ final class RecoveryChecker {
                 group,
                 "a survivor with a stored plan follows the old cluster",
                 copy);
-if (status.configuration().recoveries() > 0 && status.configurationIndex() > 0) {
-continuedNanos.putIfAbsent(copy, run.eventQueue().now());
-} else { continuedNanos.remove(copy); }
+        if (status.configuration().recoveries() > 0 && status.configurationIndex() > 0) {
+            continuedNanos.putIfAbsent(copy, run.eventQueue().now());
+        } else {
+            continuedNanos.remove(copy);
+        }
         if (copy.isRecovered() && !copy.isCurrent() && status.isLeader()) {
             checker.require(
                     status.configuration().recoveries() > group.committed.recoveries(),

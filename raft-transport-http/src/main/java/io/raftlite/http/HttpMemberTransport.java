@@ -1,6 +1,5 @@
 package io.raftlite.http;
 
-import io.raftlite.bootstrap.DiskProbe;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.Message;
@@ -8,6 +7,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.Ready;
 import io.raftlite.Status;
+import io.raftlite.bootstrap.DiskProbe;
 import io.raftlite.driver.MemberTransport;
 import io.raftlite.driver.PeerRefusal;
 import io.raftlite.driver.ReplicaDriver;
@@ -178,8 +178,8 @@ public final class HttpMemberTransport implements MemberTransport {
 
     @Override
     public Optional<DiskProbe> diskProbe() {
-return Optional.of(transport::askForEvidence);
-}
+        return Optional.of(transport.diskProbe());
+    }
 
     @Override
     public void send(Message message) {

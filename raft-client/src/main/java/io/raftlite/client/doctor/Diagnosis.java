@@ -135,8 +135,10 @@ public final class Diagnosis {
 
     /** Returns the findings of one group. They name nodes instead of members, so that equal ones of several groups can be merged. */
     static List<Finding> of(ClusterStatus status, StatusAggregator aggregator, GroupContext groupContext) {
-Optional<Finding> choice = aggregator.twoSides();
-if (choice.isPresent()) { return List.of(choice.get()); }
+        Optional<Finding> choice = aggregator.twoSides();
+        if (choice.isPresent()) {
+            return List.of(choice.get());
+        }
         List<NodeStatus> nodes =
                 status.nodes().stream().map(NodeStatuses::ofNode).toList();
         List<StatusReport> reports =

@@ -1,18 +1,19 @@
 package io.raftlite.client.doctor;
 
-import java.util.Optional;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.text.Advice;
 import io.raftlite.protocol.ConditionCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Says what to do about the plan of a recovery that survivors have stored, and not applied, and about the nodes that one has left out. */
 final class RecoveryFindings {
-    static final String CHOOSE_SIDE = "after a drill or a mistake, stop the recovered nodes, start them with --join and a new --data"
-            + " directory, and run raft-client members repair for each; else stop the old nodes at once, and keep their directories";
+    static final String CHOOSE_SIDE =
+            "after a drill or a mistake, stop the recovered nodes, start them with --join and a new --data"
+                    + " directory, and run raft-client members repair for each; else stop the old nodes at once, and keep their directories";
 
     private RecoveryFindings() {}
 
@@ -26,20 +27,30 @@ final class RecoveryFindings {
     static Optional<Finding> ofTwoSides(List<StatusReport> asked, List<StatusReport> examined) {
         List<StatusReport> serving = with(ConditionCode.RECOVERED_BESIDE, asked);
         if (!examined.containsAll(serving)) {
-            List<StatusReport> recovered = examined.stream().filter(StatusReport::isReachable).toList();
-            return Optional.of(new Finding(true, "two clusters may take writes: the old one at " + names(serving) + ", and the recovered one at " + names(recovered), CHOOSE_SIDE));
+            List<StatusReport> recovered =
+                    examined.stream().filter(StatusReport::isReachable).toList();
+            return Optional.of(new Finding(
+                    true,
+                    "two clusters may take writes: the old one at " + names(serving) + ", and the recovered one at "
+                            + names(recovered),
+                    CHOOSE_SIDE));
         }
         List<StatusReport> left = with(ConditionCode.LEFT_BEHIND, examined);
         if (left.isEmpty() || examined.stream().anyMatch(node -> node.status().isLeader())) {
             return Optional.empty();
         }
-        return Optional.of(new Finding(true, "a recovery has left " + names(left) + " behind, and no recovered node responds",
+        return Optional.of(new Finding(
+                true,
+                "a recovery has left " + names(left) + " behind, and no recovered node responds",
                 "start the recovered nodes, or give their addresses; only if the recovery was a mistake, stop "
-                + left.get(0).ofNode().name() + ", run raft-node reinstate with its --data, and start it again"));
+                        + left.get(0).ofNode().name()
+                        + ", run raft-node reinstate with its --data, and start it again"));
     }
 
     private static List<StatusReport> with(ConditionCode code, List<StatusReport> reports) {
-        return reports.stream().filter(node -> node.response().conditions().stream().anyMatch(condition -> condition.is(code))).toList();
+        return reports.stream()
+                .filter(node -> node.response().conditions().stream().anyMatch(condition -> condition.is(code)))
+                .toList();
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.raftlite.client.doctor;
 
-import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.ClusterStatus;
+import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Endpoint;
@@ -177,7 +177,9 @@ public final class StatusAggregator {
                         : row)
                 .toList();
         ClusterStatus status = Diagnosis.of(marked, reports, members(), awaitingRestart());
-        return twoSides().map(choice -> new ClusterStatus(status.nodes(), status.health(), List.of(choice))).orElse(status);
+        return twoSides()
+                .map(choice -> new ClusterStatus(status.nodes(), status.health(), List.of(choice)))
+                .orElse(status);
     }
 
     /** See {@link RecoveryFindings#ofTwoSides}. A stored plan shows that the operator has chosen. */

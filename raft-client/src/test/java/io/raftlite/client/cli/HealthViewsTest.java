@@ -54,7 +54,8 @@ class HealthViewsTest {
             case LEFT_BEHIND, NO_LEADER, FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD ->
                 new Row("no-leader", 0, "is not ready");
             case CATCHING_UP -> new Row("lagging", 1, "is not ready");
-            case RECOVERED_BESIDE, SNAPSHOT_DAMAGED,
+            case RECOVERED_BESIDE,
+                    SNAPSHOT_DAMAGED,
                     SNAPSHOT_FAILING,
                     REPLAY_DIFFERS,
                     DATA_CHECK_FAILING,

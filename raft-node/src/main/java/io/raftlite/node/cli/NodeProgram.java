@@ -28,7 +28,7 @@ public final class NodeProgram {
         SUBCOMMANDS.put("demo", DemoCommand::spec);
         SUBCOMMANDS.put("data", DataCommand::spec);
         SUBCOMMANDS.put("recover", RecoverCommand::spec);
-SUBCOMMANDS.put("reinstate", ReinstateCommand::spec);
+        SUBCOMMANDS.put("reinstate", ReinstateCommand::spec);
         SUBCOMMANDS.put("bench-disk", BenchDiskCommand::spec);
         SUBCOMMANDS.put("token", TokenCommand::spec);
         SUBCOMMANDS.put("certs", CertsCommand::spec);
@@ -117,7 +117,7 @@ SUBCOMMANDS.put("reinstate", ReinstateCommand::spec);
         return switch (command.commandSpec().name()) {
             case "data" -> DataCommand.run(command, out);
             case "recover" -> RecoverCommand.run(command, out);
-case "reinstate" -> ReinstateCommand.run(command, out);
+            case "reinstate" -> ReinstateCommand.run(command, out);
             case "bench-disk" -> BenchDiskCommand.run(command, out);
             case "certs" -> CertsCommand.run(command, out);
             case "token" -> TokenCommand.run(command, out, err);

@@ -44,9 +44,11 @@ final class ReinstateCommand {
                 reinstate.run(data.birth().self().value(), data);
             }
         }
-        out.println(reinstated.isEmpty()
-                ? "Nothing was changed: no recovery keeps this data from serving."
-                : "Reinstated " + String.join(", ", reinstated) + ". Start the node with its usual flags, and run raft-client doctor.");
+        out.println(
+                reinstated.isEmpty()
+                        ? "Nothing was changed: no recovery keeps this data from serving."
+                        : "Reinstated " + String.join(", ", reinstated)
+                                + ". Start the node with its usual flags, and run raft-client doctor.");
         return failed.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 }

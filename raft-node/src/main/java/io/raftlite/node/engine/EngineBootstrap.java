@@ -1,6 +1,5 @@
 package io.raftlite.node.engine;
 
-import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
@@ -11,6 +10,7 @@ import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.bootstrap.LocalState.Origin;
 import io.raftlite.bootstrap.MemberBootstrap;
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.bootstrap.Reason;
 import io.raftlite.common.ShellWord;
 import io.raftlite.http.HttpTransport;
@@ -157,13 +157,13 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
 
     @Override
     public void onDisk(NodeId peer, PeerDisk disk) {
-loop.execute(() -> member().recovery().onDisk(peer, disk));
-}
+        loop.execute(() -> member().recovery().onDisk(peer, disk));
+    }
 
     @Override
     public void onOverruled(NodeId peer, long survivorDisk) {
-loop.execute(() -> member().recovery().onOverruled(peer, survivorDisk));
-}
+        loop.execute(() -> member().recovery().onOverruled(peer, survivorDisk));
+    }
 
     @Override
     public void onBar(Handshake caller) {
@@ -221,7 +221,7 @@ loop.execute(() -> member().recovery().onOverruled(peer, survivorDisk));
 
     @Override
     public void askMembers(long overruledDisk) {
-        transport.askForEvidence(overruledDisk);
+        transport.diskProbe().askMembers(overruledDisk);
     }
 
     @Override

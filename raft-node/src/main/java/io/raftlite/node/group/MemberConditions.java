@@ -1,7 +1,5 @@
 package io.raftlite.node.group;
 
-import java.util.function.Predicate;
-import io.raftlite.bootstrap.KnownRecovery;
 import static io.raftlite.protocol.ConditionCode.APPLY_STALLED;
 import static io.raftlite.protocol.ConditionCode.BACKUP_FAILING;
 import static io.raftlite.protocol.ConditionCode.BOOTSTRAP_BLOCKED;
@@ -35,6 +33,7 @@ import io.raftlite.RaftException;
 import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.Decision;
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.bootstrap.Reason;
 import io.raftlite.driver.FileChecks;
 import io.raftlite.node.api.SessionRefusals;
@@ -58,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,7 +163,9 @@ public final class MemberConditions implements GroupChecks.Group {
     }
 
     private Optional<String> recovery(Predicate<KnownRecovery> condition) {
-        return engine.member().knownRecovery().filter(condition)
+        return engine.member()
+                .knownRecovery()
+                .filter(condition)
                 .flatMap(known -> known.survivorIn(engine.monitor().published().configuration()))
                 .map(survivor -> survivor + " was recovered as a cluster of its own");
     }
@@ -219,7 +221,8 @@ public final class MemberConditions implements GroupChecks.Group {
             found.add(Condition.of(NO_THREADS, "its process can start no more threads", true));
         }
         refusal().ifPresent(found::add);
-recovery(known -> !known.isOverruled()).ifPresent(detail -> found.add(Condition.of(ConditionCode.LEFT_BEHIND, detail, true)));
+        recovery(known -> !known.isOverruled())
+                .ifPresent(detail -> found.add(Condition.of(ConditionCode.LEFT_BEHIND, detail, true)));
         if (engine.monitor().published().leader().isNone()) {
             found.add(Condition.of(NO_LEADER, "the node has no leader", true));
         } else if (!hasCaughtUp) {

@@ -1,11 +1,11 @@
 package io.raftlite.node.cli;
 
-import java.nio.file.Path;
 import io.raftlite.node.api.ProcessLog;
 import io.raftlite.node.storage.MemoryVolume;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 
@@ -35,11 +35,15 @@ public final class OfflineRecovery {
 
     /** Makes the node of a real directory the only member. */
     public static void recoverAlone(String id, Path data) throws IOException {
-        RecoverCommand.run(new CommandLine(RecoverCommand.spec()).parseArgs("--members", id, "--data", data.toString(), "--yes"), new PrintWriter(new StringWriter()));
+        RecoverCommand.run(
+                new CommandLine(RecoverCommand.spec()).parseArgs("--members", id, "--data", data.toString(), "--yes"),
+                new PrintWriter(new StringWriter()));
     }
 
     /** Runs {@code raft-node reinstate} on a real directory. */
     public static void reinstate(Path data) throws IOException {
-        ReinstateCommand.run(new CommandLine(ReinstateCommand.spec()).parseArgs("--data", data.toString()), new PrintWriter(new StringWriter()));
+        ReinstateCommand.run(
+                new CommandLine(ReinstateCommand.spec()).parseArgs("--data", data.toString()),
+                new PrintWriter(new StringWriter()));
     }
 }

@@ -1,16 +1,16 @@
 package io.raftlite.http.admission;
 
-import io.raftlite.bootstrap.PeerDisk;
-import java.util.OptionalLong;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.Evidence;
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -134,7 +134,9 @@ public final class LocalHandshake {
             bindingConfiguration = status.committedConfigurationIndex();
             changed();
         }
-if (recoveries != status.configuration().recoveries()) { recoveries = status.configuration().recoveries(); }
+        if (recoveries != status.configuration().recoveries()) {
+            recoveries = status.configuration().recoveries();
+        }
         if (hasLeader == status.leader().isNone()) {
             hasLeader = !hasLeader;
         }
@@ -196,11 +198,14 @@ if (recoveries != status.configuration().recoveries()) { recoveries = status.con
 
     /**
      * Returns the proof of a recovery, for a sender of another cluster id that has recorded this disk. So a non-member learns only a
-     * count, and only if it has been a member. Until the first leader has appended a configuration, the plan can still be withdrawn.
+     * count, and only if it has been a member.
      */
     PeerDisk recoveryFor(WireHeaders sender) {
-        boolean isLeftOut = sender.toIncarnation() == incarnation && !cluster.equals(sender.envelope().cluster());
-        return isLeftOut && recoveries > 0 && configuration > 0 ? new PeerDisk(incarnation, recoveries) : PeerDisk.UNKNOWN;
+        boolean isLeftOut = sender.toIncarnation() == incarnation
+                && !cluster.equals(sender.envelope().cluster());
+        return isLeftOut && recoveries > 0
+                ? new PeerDisk(incarnation, recoveries, configuration == 0)
+                : PeerDisk.UNKNOWN;
     }
 
     /** See {@link WireHeaders#overruledDisk}. */
@@ -269,6 +274,8 @@ if (recoveries != status.configuration().recoveries()) { recoveries = status.con
                 clusterName,
                 Optional.of(hasLeader),
                 // A request may have waited while its configuration was replaced by another one of the same index.
-                sent.configurationIndex() == bindingConfiguration && sent.peerIncarnation() == toIncarnation, logId == 0 ? OptionalLong.empty() : OptionalLong.of(recoveries), overruledDisk);
+                sent.configurationIndex() == bindingConfiguration && sent.peerIncarnation() == toIncarnation,
+                logId == 0 ? OptionalLong.empty() : OptionalLong.of(recoveries),
+                overruledDisk);
     }
 }

@@ -1,9 +1,9 @@
 package io.raftlite.http.codec;
 
-import io.raftlite.bootstrap.PeerDisk;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.raftlite.bootstrap.Evidence;
+import io.raftlite.bootstrap.PeerDisk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -38,10 +38,11 @@ public final class ProblemJson {
             json.addProperty("sameCluster", copy.isOfSameCluster());
             json.addProperty("hasLeader", copy.hasLeader());
         });
-if (refusal.recovered().recoveries() > 0) {
-json.addProperty("recoveredDisk", refusal.recovered().incarnation());
-json.addProperty("recoveries", refusal.recovered().recoveries());
-}
+        if (refusal.recovered().recoveries() > 0) {
+            json.addProperty("recoveredDisk", refusal.recovered().incarnation());
+            json.addProperty("recoveries", refusal.recovered().recoveries());
+            json.addProperty("recoveryPending", refusal.recovered().isPending());
+        }
         return ByteBuffer.wrap(json.toString().getBytes(StandardCharsets.UTF_8));
     }
 
@@ -69,7 +70,11 @@ json.addProperty("recoveries", refusal.recovered().recoveries());
                 fields.textOrEmpty("title"),
                 fields.text("detail"),
                 fields.textOrEmpty("hint"),
-                copy(fields), new PeerDisk(fields.numberOrZero("recoveredDisk"), fields.numberOrZero("recoveries")));
+                copy(fields),
+                new PeerDisk(
+                        fields.numberOrZero("recoveredDisk"),
+                        fields.numberOrZero("recoveries"),
+                        fields.flagOrFalse("recoveryPending")));
     }
 
     private static Optional<Evidence> copy(JsonFields fields) throws MalformedException {

@@ -1,10 +1,10 @@
 package io.raftlite.http.codec;
 
-import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.bootstrap.Evidence;
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.common.ShellWord;
 import java.net.URI;
 import java.util.List;
@@ -21,7 +21,14 @@ import java.util.Set;
  * @param copy what the refusing node has of the group, for a sender without a log. Releases before 1.5 do not say it
  * @param recovered the recovered disk of the refusing node, for a sender that has recorded it. Releases before 1.7 do not say it
  */
-public record Refusal(int status, String code, String title, String detail, String hint, Optional<Evidence> copy, PeerDisk recovered) {
+public record Refusal(
+        int status,
+        String code,
+        String title,
+        String detail,
+        String hint,
+        Optional<Evidence> copy,
+        PeerDisk recovered) {
     private static final String OTHER_FORM =
             "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
     private static final int MAX_SENTENCE_LENGTH = 600;

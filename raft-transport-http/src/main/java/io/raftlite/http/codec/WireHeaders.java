@@ -1,6 +1,5 @@
 package io.raftlite.http.codec;
 
-import java.util.OptionalLong;
 import io.raftlite.EntryId;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,9 @@ public record WireHeaders(
         long logId,
         String clusterName,
         Optional<Boolean> hasLeader,
-        boolean isCommitted, OptionalLong recoveries, long overruledDisk) {
+        boolean isCommitted,
+        OptionalLong recoveries,
+        long overruledDisk) {
     static final String CLUSTER = "X-Raft-Cluster";
     static final String CLUSTER_NAME = "X-Raft-Cluster-Name";
     static final String FROM = "X-Raft-From";
@@ -119,7 +121,9 @@ public record WireHeaders(
                 0,
                 "",
                 Optional.empty(),
-false, OptionalLong.empty(), 0);
+                false,
+                OptionalLong.empty(),
+                0);
     }
 
     /** Returns whether the sender is a node of release 1.1 or earlier. A sender without a run id is no node. */
@@ -187,7 +191,9 @@ false, OptionalLong.empty(), 0);
                 number(lookup, LOG, 0),
                 text(lookup, CLUSTER_NAME),
                 Optional.ofNullable(lookup.get(HAS_LEADER)).map("true"::equals),
-                "true".equals(lookup.get(COMMITTED)), lookup.get(RECOVERIES) == null ? OptionalLong.empty() : OptionalLong.of(number(lookup, RECOVERIES, 0)), number(lookup, OVERRULED, 0));
+                "true".equals(lookup.get(COMMITTED)),
+                lookup.get(RECOVERIES) == null ? OptionalLong.empty() : OptionalLong.of(number(lookup, RECOVERIES, 0)),
+                number(lookup, OVERRULED, 0));
     }
 
     /** Reads the headers of the response to {@code sent}, and refuses those that do not match it. */
@@ -293,8 +299,10 @@ false, OptionalLong.empty(), 0);
         if (isCommitted) {
             out.accept(COMMITTED, "true");
         }
-recoveries.ifPresent(count -> out.accept(RECOVERIES, Long.toString(count)));
-if (overruledDisk != 0) { out.accept(OVERRULED, Long.toString(overruledDisk)); }
+        recoveries.ifPresent(count -> out.accept(RECOVERIES, Long.toString(count)));
+        if (overruledDisk != 0) {
+            out.accept(OVERRULED, Long.toString(overruledDisk));
+        }
         if (frames != 0) {
             out.accept(FRAMES, Long.toString(frames));
         }

@@ -138,7 +138,8 @@ public final class OutboundChannel {
     private boolean isAnnounced(Message request) {
         Handshake own = request.envelope().handshake().orElse(announced);
         boolean isElection = request instanceof Message.PreVoteRequest || request instanceof Message.VoteRequest;
-        return own.logId() == announced.logId() && !hasOldOverruledDisk()
+        return own.logId() == announced.logId()
+                && !hasOldOverruledDisk()
                 && (!isElection || own.peerIncarnation() == announced.peerIncarnation());
     }
 
@@ -155,7 +156,9 @@ public final class OutboundChannel {
     }
 
     private boolean needsNewHeaders() {
-        if (hasWork() && hasOldOverruledDisk()) { return true; }
+        if (hasWork() && hasOldOverruledDisk()) {
+            return true;
+        }
         return waiting.isEmpty() ? !calls.isEmpty() && namesDroppedLog() : !isAnnounced(waiting.first());
     }
 
@@ -247,7 +250,7 @@ public final class OutboundChannel {
             isProbing = false;
             WireHeaders headers = self.headers(nextHello(), destination.incarnation());
             announced = headers.handshake();
-announcedDisk = headers.overruledDisk();
+            announcedDisk = headers.overruledDisk();
             HeaderLines lines = new HeaderLines()
                     .add(HeaderLines.GROUP, destination.group())
                     .add(headers);

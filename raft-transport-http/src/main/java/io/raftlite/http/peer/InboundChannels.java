@@ -99,8 +99,8 @@ public final class InboundChannels implements InboundLink.Group {
 
     @Override
     public InboundLink.Channel channel(InboundLink link, long number, WireHeaders headers) {
-// A quiescent leader opens a channel only to say this.
-peer(headers.envelope().from()).ifPresent(peer -> peer.reportOverruled(headers));
+        // A quiescent leader opens a channel only to say this.
+        peer(headers.envelope().from()).ifPresent(peer -> peer.reportOverruled(headers));
         return new InboundChannel(link, number, this, headers);
     }
 

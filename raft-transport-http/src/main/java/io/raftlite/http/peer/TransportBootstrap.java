@@ -1,6 +1,5 @@
 package io.raftlite.http.peer;
 
-import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Handshake;
@@ -12,6 +11,7 @@ import io.raftlite.bootstrap.Decision;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.bootstrap.LocalState;
+import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.bootstrap.Reason;
 import java.net.URI;
 import java.time.Duration;
@@ -151,13 +151,19 @@ public final class TransportBootstrap implements EvidenceListener, Consumer<Mess
 
     @Override
     public void onDisk(NodeId peer, PeerDisk disk) {
-EvidenceListener listener = member; if (listener != null) { listener.onDisk(peer, disk); }
-}
+        EvidenceListener listener = member;
+        if (listener != null) {
+            listener.onDisk(peer, disk);
+        }
+    }
 
     @Override
     public void onOverruled(NodeId peer, long survivorDisk) {
-EvidenceListener listener = member; if (listener != null) { listener.onOverruled(peer, survivorDisk); }
-}
+        EvidenceListener listener = member;
+        if (listener != null) {
+            listener.onOverruled(peer, survivorDisk);
+        }
+    }
 
     @Override
     public void onBar(Handshake caller) {

@@ -1,12 +1,12 @@
 package io.raftlite.http.admission;
 
-import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Envelope;
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.WireHeaders;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Distinguishing a member from a process with a copy of its data. */
@@ -100,6 +100,8 @@ class DuplicateDetectorTest {
                 0,
                 "",
                 Optional.empty(),
-                false, OptionalLong.empty(), 0);
+                false,
+                OptionalLong.empty(),
+                0);
     }
 }

@@ -1,6 +1,5 @@
 package io.raftlite.http.peer;
 
-import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -15,6 +14,7 @@ import io.raftlite.http.link.Failure;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +125,19 @@ class PeerHealthTest {
     private static WireHeaders headers() {
         Envelope envelope = new Envelope("c", B, NodeId.of("A"), 1, 0, 0);
         return new WireHeaders(
-                envelope, "", 1, 7, WireHeaders.UNBOUND, Optional.empty(), 0, 13, 0, "", Optional.empty(), false, OptionalLong.empty(), 0);
+                envelope,
+                "",
+                1,
+                7,
+                WireHeaders.UNBOUND,
+                Optional.empty(),
+                0,
+                13,
+                0,
+                "",
+                Optional.empty(),
+                false,
+                OptionalLong.empty(),
+                0);
     }
 }

@@ -1,9 +1,9 @@
 package io.raftlite.node.storage;
 
-import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.Outdated;
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.common.ShellWord;
 import io.raftlite.replica.Replica;
 import java.io.Closeable;
@@ -66,7 +66,8 @@ public final class DataDirectory implements AutoCloseable {
             Closeable release,
             IdentityFile identity,
             boolean isNew,
-            Optional<Outdated> outdated, Optional<KnownRecovery> knownRecovery,
+            Optional<Outdated> outdated,
+            Optional<KnownRecovery> knownRecovery,
             WriteAheadLog log,
             CompletableFuture<IOException> diskFailure) {
         this.diskFailure = diskFailure;
@@ -75,7 +76,7 @@ public final class DataDirectory implements AutoCloseable {
         this.identity = identity;
         this.isNew = isNew;
         this.outdated = outdated;
-this.knownRecovery = knownRecovery;
+        this.knownRecovery = knownRecovery;
         this.log = log;
     }
 
@@ -124,7 +125,7 @@ this.knownRecovery = knownRecovery;
             requireSame(birth, identity);
             requireNotCondemned(directory);
             Optional<Outdated> outdated = isNew ? Optional.empty() : OutdatedFile.read(disk);
-Optional<KnownRecovery> known = isNew ? Optional.empty() : OutdatedFile.readRecovery(disk);
+            Optional<KnownRecovery> known = isNew ? Optional.empty() : OutdatedFile.readRecovery(disk);
             if (group == null) {
                 GroupsDirectory.requireComplete(disk);
                 WriteAheadLog log = recover(disk, identity, name, tailBytes, segmentBytes, null);
@@ -142,7 +143,8 @@ Optional<KnownRecovery> known = isNew ? Optional.empty() : OutdatedFile.readReco
                     () -> group.end(disk, identity.incarnation()),
                     identity,
                     isNew,
-outdated, known,
+                    outdated,
+                    known,
                     log,
                     diskFailure);
         } catch (IOException failure) {
@@ -183,7 +185,7 @@ outdated, known,
                     requireNotCondemned(directory);
                     data.requireUsable();
                     var unused = OutdatedFile.read(new FileDisk(directory));
-var unusedRecovery = OutdatedFile.readRecovery(new FileDisk(directory));
+                    var unusedRecovery = OutdatedFile.readRecovery(new FileDisk(directory));
                     return Optional.of(data.birth());
                 }
             }
@@ -369,7 +371,11 @@ var unusedRecovery = OutdatedFile.readRecovery(new FileDisk(directory));
         }
         // An operator may have deleted only the identity and the log.
         disk.delete(OutdatedFile.NAME);
-for (String name : disk.list()) { if (name.equals(ProgramFiles.LAST_RUN) || name.equals(OutdatedFile.RECOVERY)) { disk.delete(name); } }
+        for (String name : disk.list()) {
+            if (name.equals(ProgramFiles.LAST_RUN) || name.equals(OutdatedFile.RECOVERY)) {
+                disk.delete(name);
+            }
+        }
         long incarnation = RANDOM.nextLong(1, Member.NO_DISK);
         LogRecovery.create(disk, EntryId.requireInRange("incarnation", incarnation), segmentBytes);
         IdentityFile identity = new IdentityFile(birth, incarnation);

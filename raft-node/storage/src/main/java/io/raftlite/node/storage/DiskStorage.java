@@ -1,11 +1,11 @@
 package io.raftlite.node.storage;
 
-import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.Outdated;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.common.BlockInput;
 import io.raftlite.common.BlockOutput;
 import io.raftlite.driver.FileChecks;
@@ -114,11 +114,6 @@ public final class DiskStorage implements MemberStorage {
     @Override
     public void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {
         data.storeKnownRecovery(recovery);
-    }
-
-    @Override
-    public boolean keepsKnownRecovery() {
-        return true;
     }
 
     @Override

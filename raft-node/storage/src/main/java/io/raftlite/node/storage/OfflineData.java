@@ -1,11 +1,11 @@
 package io.raftlite.node.storage;
 
-import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
+import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.replica.DurableState;
 import io.raftlite.version.SnapshotHead;
 import io.raftlite.version.VersionEntry;

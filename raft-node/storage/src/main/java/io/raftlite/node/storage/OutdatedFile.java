@@ -1,8 +1,8 @@
 package io.raftlite.node.storage;
 
-import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.EntryId;
 import io.raftlite.Outdated;
+import io.raftlite.bootstrap.KnownRecovery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,8 +21,8 @@ final class OutdatedFile {
     private static final Pattern LINE = Pattern.compile(
             "((REMOVED|BARRED|SUPERSEDED) index=(\\d{1,16}) term=(\\d{1,16}) recoveries=(\\d{1,16})) crc32c=(\\w+)\\s*");
 
-    private static final Pattern RECOVERY_LINE = Pattern.compile(
-            "(survivor=(\\d{1,16}) recoveries=(\\d{1,16}) overruled=(true|false)) crc32c=(\\w+)\\s*");
+    private static final Pattern RECOVERY_LINE =
+            Pattern.compile("(survivor=(\\d{1,16}) recoveries=(\\d{1,16}) overruled=(true|false)) crc32c=(\\w+)\\s*");
 
     private OutdatedFile() {}
 
@@ -34,8 +34,11 @@ final class OutdatedFile {
     }
 
     static Optional<KnownRecovery> readRecovery(Disk disk) throws IOException {
-        return readLine(disk, RECOVERY, RECOVERY_LINE).map(line -> new KnownRecovery(
-                Long.parseLong(line.group(2)), Long.parseLong(line.group(3)), Boolean.parseBoolean(line.group(4))));
+        return readLine(disk, RECOVERY, RECOVERY_LINE)
+                .map(line -> new KnownRecovery(
+                        Long.parseLong(line.group(2)),
+                        Long.parseLong(line.group(3)),
+                        Boolean.parseBoolean(line.group(4))));
     }
 
     private static Optional<Matcher> readLine(Disk disk, String name, Pattern pattern) throws IOException {
@@ -71,11 +74,13 @@ final class OutdatedFile {
     }
 
     private static String encode(Outdated proof) {
-        return proof.cause() + " index=" + proof.at().index() + " term=" + proof.at().term() + " recoveries=" + proof.recoveries();
+        return proof.cause() + " index=" + proof.at().index() + " term="
+                + proof.at().term() + " recoveries=" + proof.recoveries();
     }
 
     private static String encode(KnownRecovery known) {
-        return "survivor=" + known.survivorDisk() + " recoveries=" + known.recoveries() + " overruled=" + known.isOverruled();
+        return "survivor=" + known.survivorDisk() + " recoveries=" + known.recoveries() + " overruled="
+                + known.isOverruled();
     }
 
     private static String checksum(String text) {
