@@ -139,7 +139,8 @@ final class LifecycleRecovery {
         hasBegun = false;
         if (isPowerCut) {
             // The next disaster would wipe them before they can hold an election.
-            run.threads().await(() -> !run.hasFaults(), 5 * SECOND + 4 * run.settings().electionTimeout().toNanos());
+            run.threads()
+                    .sleep(5 * SECOND + 4 * run.settings().electionTimeout().toNanos());
         }
     }
 
