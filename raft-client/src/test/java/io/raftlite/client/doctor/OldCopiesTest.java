@@ -174,4 +174,25 @@ class OldCopiesTest {
                 .startsWith("no node that responds has the current data: C is empty")
                 .hasLineCount(1);
     }
+
+    @Test
+    void two_sides_of_a_recovery_are_named_and_neither_is_given_up() {
+        nodes("AC", "ABC", 2, "clusterId: old, term: 3, leader: {id: A}, conditions: [{code: recovered-beside}]");
+        nodes("B", "B", 9, "clusterId: new, recoveries: 1, term: 3, leader: {id: B}");
+
+        assertThat(doctor())
+                .startsWith("two clusters may take writes: the old one at A, C, and the recovered one at B")
+                .hasLineCount(1);
+        assertThat(status().health()).isEqualTo(ClusterStatus.Health.DEGRADED);
+    }
+
+    @Test
+    void reinstate_is_advised_only_while_no_recovered_node_responds() {
+        nodes("AC", "ABC", 2, "clusterId: old, term: 2, conditions: [{code: left-behind, unready: true}]");
+        assertThat(doctor()).contains("stop A, run raft-node reinstate").hasLineCount(1);
+
+        nodes("B", "B", 9, "clusterId: new, recoveries: 1, term: 3, leader: {id: B}");
+
+        assertThat(doctor()).contains("--join").doesNotContain("reinstate");
+    }
 }
