@@ -12,6 +12,9 @@ public record PeerDisk(long incarnation, long recoveries, boolean isPending) {
     /** The request has failed, or the response shows no log. */
     public static final PeerDisk UNKNOWN = new PeerDisk(0, 0);
 
+    /** The node runs, but cannot show this log yet. */
+    public static final PeerDisk STARTING = new PeerDisk(0, 0, true);
+
     public PeerDisk(long incarnation, long recoveries) {
         this(incarnation, recoveries, false);
     }

@@ -34,8 +34,11 @@ import java.util.stream.Stream;
  */
 public final class RecoveryGuard {
 
-    /** How long a start waits for a silent member. A first election begins within that time anyway. */
-    private static final int ELECTION_TIMEOUTS = 2;
+    /**
+     * How long a start waits for a member that runs, but is slow: in its first TLS handshake, in opening its log, or in completing its
+     * recovery. The request to a dead member fails much earlier, which ends the wait.
+     */
+    private static final int ELECTION_TIMEOUTS = 10;
 
     private final long timeoutNanos;
     private final Clock clock;
@@ -56,6 +59,7 @@ public final class RecoveryGuard {
     private boolean awaitsResponses;
     private boolean hasNews = true;
     private long deadlineNanos = Long.MAX_VALUE;
+    private long pendingDeadlineNanos = Long.MAX_VALUE;
     private long nextAskNanos = Long.MIN_VALUE;
     private long announcedDisk;
 
@@ -91,6 +95,10 @@ public final class RecoveryGuard {
         hasNews = true;
         // The message of an election may be next in this step.
         learn();
+        if (isStarting && disk.isPending()) {
+            pendingDeadlineNanos = Math.min(pendingDeadlineNanos, clock.nanoTime() + ELECTION_TIMEOUTS * timeoutNanos);
+            awaitsResponses |= !hasWaitedEnough();
+        }
     }
 
     /** See {@link EvidenceListener#onOverruled}. */
@@ -126,10 +134,21 @@ public final class RecoveryGuard {
     }
 
     private boolean hasWaitedEnough() {
-        return !isStarting
-                || isLeftBehind()
-                || clock.nanoTime() >= deadlineNanos
-                || recordedPeers().allMatch(peer -> responses.containsKey(peer.id()));
+        if (!isStarting || isLeftBehind()) {
+            return true;
+        }
+        if (hasPendingPeer()) {
+            return clock.nanoTime() >= pendingDeadlineNanos;
+        }
+        return clock.nanoTime() >= deadlineNanos || recordedPeers().allMatch(peer -> responses.containsKey(peer.id()));
+    }
+
+    /** Returns whether a member may give a proof soon. That of a known drill would change nothing. */
+    private boolean hasPendingPeer() {
+        long knownDisk = known.map(KnownRecovery::survivorDisk).orElse(0L);
+        return recordedPeers().filter(peer -> peer.incarnation() != knownDisk).anyMatch(peer -> responses
+                .getOrDefault(peer.id(), PeerDisk.UNKNOWN)
+                .isPending());
     }
 
     private void learn() {

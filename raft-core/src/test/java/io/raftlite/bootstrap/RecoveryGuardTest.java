@@ -95,8 +95,11 @@ class RecoveryGuardTest {
     }
 
     @Test
-    void a_silent_member_costs_two_election_timeouts_and_its_late_proof_counts() {
-        nanos = 20;
+    void a_silent_member_costs_ten_election_timeouts_and_its_late_proof_counts() {
+        nanos = 99;
+        guard.follow(status(NodeId.NONE));
+        assertThat(guard.passes(PRE_VOTE)).isFalse();
+        nanos = 100;
         guard.follow(status(NodeId.NONE));
         assertThat(guard.passes(PRE_VOTE)).isTrue();
 
@@ -169,5 +172,49 @@ class RecoveryGuardTest {
         guard.follow(status(C));
 
         assertThat(guard.known()).contains(PROOF.overruled());
+    }
+
+    @Test
+    void a_vote_waits_for_a_survivor_that_opens_its_log_and_then_elects_its_first_leader() {
+        respond(C, new PeerDisk(2, 0));
+        respond(S, PeerDisk.STARTING);
+        assertThat(guard.passes(PRE_VOTE)).isFalse();
+        nanos = 90;
+        respond(S, new PeerDisk(DISK, 1, true));
+        assertThat(guard.passes(PRE_VOTE)).isFalse();
+
+        respond(S, RECOVERED);
+
+        assertThat(guard.isLeftBehind()).isTrue();
+    }
+
+    @Test
+    void a_member_that_never_opens_its_log_costs_ten_election_timeouts() {
+        respond(S, PeerDisk.STARTING);
+
+        nanos = 100;
+        guard.follow(status(NodeId.NONE));
+
+        assertThat(guard.passes(PRE_VOTE)).isTrue();
+    }
+
+    @Test
+    void a_known_drill_delays_no_vote() {
+        guard = start(Optional.of(PROOF.overruled()));
+        respond(C, new PeerDisk(2, 0));
+
+        respond(S, new PeerDisk(DISK, 1, true));
+
+        assertThat(guard.passes(PRE_VOTE)).isTrue();
+    }
+
+    @Test
+    void a_survivor_that_begins_to_listen_before_the_first_election_is_awaited() {
+        respond(C, new PeerDisk(2, 0));
+        respond(S, PeerDisk.UNKNOWN);
+
+        respond(S, PeerDisk.STARTING);
+
+        assertThat(guard.passes(PRE_VOTE)).isFalse();
     }
 }

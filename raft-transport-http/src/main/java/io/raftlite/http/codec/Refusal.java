@@ -86,6 +86,11 @@ public record Refusal(
         };
     }
 
+    /** Returns what this refusal shows of the refusing node's disk. A node listens before it has opened all its groups. */
+    public PeerDisk disk() {
+        return evidence().equals(Optional.of(Evidence.STARTING)) ? PeerDisk.STARTING : recovered;
+    }
+
     /** Returns the cause and the fix in one line. */
     public String message() {
         return Quote.plain(hint.isEmpty() ? detail : detail + ": " + hint, MAX_SENTENCE_LENGTH);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.PeerDisk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,5 +39,12 @@ class RefusalTest {
 
         assertThat(Refusal.wiped(id, 7, 1).hint()).contains("members repair 'http://[::1]:1'");
         assertThat(Refusal.misdirected(id, URL).hint()).contains("--advertise 'http://[::1]:1'");
+    }
+
+    @Test
+    void only_a_node_with_groups_may_still_open_the_group() {
+        assertThat(Refusal.noGroup("orders", false).disk()).isEqualTo(PeerDisk.STARTING);
+        assertThat(Refusal.noGroup("orders", true).disk()).isEqualTo(PeerDisk.UNKNOWN);
+        assertThat(Refusal.notANode(503, "a proxy").disk()).isEqualTo(PeerDisk.UNKNOWN);
     }
 }
