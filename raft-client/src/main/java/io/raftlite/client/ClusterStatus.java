@@ -1,18 +1,17 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Examination.Finding;
-import io.raftlite.client.doctor.Diagnosis;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.doctor.StatusAggregator;
 import io.raftlite.client.doctor.StatusReport;
 import io.raftlite.client.doctor.UnreachableReason;
+import io.raftlite.client.doctor.Verdict;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,11 +45,11 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
 
     /** Judges a cluster by the status of its nodes alone. */
     public ClusterStatus(List<NodeStatus> nodes) {
-        this(nodes, Diagnosis.of(nodes, List.of(), List.of(), List.of()));
+        this(NodeStatuses.judge(nodes));
     }
 
-    private ClusterStatus(List<NodeStatus> nodes, ClusterStatus judged) {
-        this(nodes, judged.health, judged.findings);
+    private ClusterStatus(ClusterStatus judged) {
+        this(judged.nodes, judged.health, judged.findings);
     }
 
     /**
@@ -79,34 +78,31 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
      * cannot reach is included if other nodes follow it and the cluster takes commands.
      */
     public Optional<NodeStatus> leader() {
-        return nodes.stream()
-                .filter(node -> node.role().equals(NodeStatuses.LEADER) && !NodeStatuses.isOutdated(node))
-                .max(Comparator.comparing(NodeStatus::reachable).thenComparing(NodeStatus::term));
+        return NodeStatuses.leader(this);
     }
 
     /** Returns whether nodes have responded that they serve several groups; ask {@linkplain RaftClient#group one of those}. */
     public boolean needsGroup() {
-        return nodes.stream().anyMatch(node -> UnreachableReason.of(node) == UnreachableReason.GROUPED);
+        return nodes.stream().anyMatch(node -> NodeStatuses.reason(node) == UnreachableReason.GROUPED);
     }
 
     /** Returns how many entries that the leader has committed are not yet applied on a node; 0 without a leader. */
     public long lag(NodeStatus node) {
-        return leader().map(leading -> Math.max(0, leading.commitIndex() - node.appliedIndex()))
-                .orElse(0L);
+        return NodeStatuses.lag(this, node);
     }
 
     /** Returns how many more voters may fail. A voter that stalls, has a full disk, or needs a repair counts as failed already. */
     public int tolerates() {
-        return Math.max(0, NodeStatuses.health(this).tolerates());
+        return NodeStatuses.tolerates(this);
     }
 
     /** Returns one sentence with the health of the cluster: its worst problem, if it has any, and what to do. */
     public String verdict() {
-        return Diagnosis.verdict(this).forProgram();
+        return Verdict.of(this).forProgram();
     }
 
     /** Returns the same sentence with the commands of {@code raft-client}, for people at a shell. */
     public String verdictForShell() {
-        return Diagnosis.verdict(this).forShell();
+        return Verdict.of(this).forShell();
     }
 }

@@ -14,11 +14,6 @@ import java.util.function.Predicate;
  * @param members in the order of the observations
  */
 public record GroupHealth(List<Member> members) {
-    private static final String WIPED = "wiped";
-
-    /** A node of release 1.2 sends no code, but these words in the same refusals. */
-    private static final String WIPED_IN_RELEASE_12 = "remove the member and add it again";
-
     /** A member with all states that apply to it. */
     public record Member(boolean isVoter, Set<MemberHealth> states) {
 
@@ -93,10 +88,7 @@ public record GroupHealth(List<Member> members) {
         if (expected.isPresent() && member.incarnation().isPresent()) {
             return !expected.equals(member.incarnation());
         }
-        return reportsRefusal
-                || (recorded.refusalCode().isEmpty()
-                        ? recorded.refusal().contains(WIPED_IN_RELEASE_12)
-                        : recorded.refusalCode().equals(WIPED));
+        return reportsRefusal || recorded.isRefusedAsWiped();
     }
 
     /** Returns how many failures a group of this many voters tolerates while all are sound. */

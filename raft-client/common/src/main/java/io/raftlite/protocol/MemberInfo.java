@@ -35,7 +35,14 @@ public record MemberInfo(
 
     /** Returns whether the first step of a repair is taken: it has no vote, and every disk of it is refused. */
     public boolean isBarred() {
-        return incarnation.orElse(0) == NO_DISK && (kind.equals("joining") || kind.equals("learner"));
+        return incarnation.orElse(0) == NO_DISK && (MemberKind.JOINING.is(kind) || MemberKind.LEARNER.is(kind));
+    }
+
+    /** Returns whether it is refused because it has lost its data. A node of release 1.2 sends no code for that, only a sentence. */
+    public boolean isRefusedAsWiped() {
+        return refusalCode.isEmpty()
+                ? refusal.contains("remove the member and add it again")
+                : refusalCode.equals("wiped");
     }
 
     /** How much of the log a member has; {@code lag} is the number of entries that it still needs. */

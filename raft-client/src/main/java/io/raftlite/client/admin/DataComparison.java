@@ -29,7 +29,7 @@ public final class DataComparison {
         long ahead = 0;
         for (int attempt = 1; ; attempt++) {
             List<NodeStatus> nodes = NodeStatuses.unremoved(StatusCollector.status(cluster));
-            if (nodes.stream().allMatch(node -> UnreachableReason.of(node) == UnreachableReason.NOT_OPENED)) {
+            if (nodes.stream().allMatch(node -> NodeStatuses.reason(node) == UnreachableReason.NOT_OPENED)) {
                 cluster.findGroup();
             }
             long index = ahead
@@ -105,8 +105,8 @@ public final class DataComparison {
         String name = member.node.name();
         DigestResponse response = member.response;
         if (!member.failure.isEmpty()) {
-            boolean isDown = !member.node.reachable()
-                    && UnreachableReason.of(member.node).isDown();
+            boolean isDown =
+                    !member.node.reachable() && NodeStatuses.reason(member.node).isDown();
             return new Digest(name, "", member.failure, isDown);
         }
         if (!response.isKnown()) {

@@ -85,7 +85,7 @@ public final class StatusCollector {
     public CompletableFuture<ClusterStatus> fetch() {
         return cluster.asOneCall(
                 () -> fetchAll().thenCompose(this::confirmSplit).thenCompose(all -> judge(new StatusAggregator(all))),
-                this::learn);
+                survey -> learn(survey.status()));
     }
 
     /** A leader that has responded just before its replacement looks like an old copy, but only once. */
@@ -94,12 +94,12 @@ public final class StatusCollector {
     }
 
     /** If too few nodes can be reached from here, a read through the reachable ones decides whether the cluster takes commands. */
-    private CompletableFuture<ClusterStatus> judge(StatusAggregator aggregator) {
-        ClusterStatus status = aggregator.status(false);
+    private CompletableFuture<Survey> judge(StatusAggregator aggregator) {
+        Survey survey = aggregator.survey(false);
         // An old copy that leads would serve that read.
-        return status.health() == ClusterStatus.Health.UNAVAILABLE && !aggregator.isSplit()
-                ? isServed(aggregator.asked()).thenApply(aggregator::status)
-                : CompletableFuture.completedFuture(status);
+        return !survey.isServing() && !aggregator.isSplit()
+                ? isServed(aggregator.asked()).thenApply(aggregator::survey)
+                : CompletableFuture.completedFuture(survey);
     }
 
     private ClusterStatus learn(ClusterStatus status) {
@@ -149,16 +149,12 @@ public final class StatusCollector {
     private CompletableFuture<Survey> survey(String group, OverviewResponse overview) {
         return fetchAll()
                 .thenCompose(this::recheck)
-                .thenCompose(all -> survey(StatusAggregator.of(all, group, overview)));
+                .thenCompose(all -> judge(StatusAggregator.of(all, group, overview)));
     }
 
     /** Asks all members once. */
     CompletableFuture<Survey> surveyOnce() {
-        return fetchAll().thenCompose(all -> survey(new StatusAggregator(all)));
-    }
-
-    private CompletableFuture<Survey> survey(StatusAggregator aggregator) {
-        return judge(aggregator).thenApply(status -> new Survey(aggregator, status));
+        return fetchAll().thenCompose(all -> judge(new StatusAggregator(all)));
     }
 
     private CompletableFuture<List<StatusReport>> recheck(List<StatusReport> all) {
@@ -169,19 +165,19 @@ public final class StatusCollector {
 
     private static boolean isChanging(List<StatusReport> all) {
         return all.stream().anyMatch(StatusReport::isReachable)
-                && (all.stream().anyMatch(node -> node.response().joint() || NodeStatuses.isElecting(node.status()))
-                        || all.stream().noneMatch(node -> node.status().isLeader())
+                && (all.stream().anyMatch(node -> node.response().joint() || node.isElecting())
+                        || all.stream().noneMatch(StatusReport::isLeader)
                         || new StatusAggregator(all).isSplit());
     }
 
     private CompletableFuture<Examination> examine(List<StatusReport> all) {
         StatusAggregator aggregator = new StatusAggregator(all);
-        return judge(aggregator).thenApply(status -> {
-            List<Finding> findings = new ArrayList<>(status.findings());
+        return judge(aggregator).thenApply(survey -> {
+            List<Finding> findings = new ArrayList<>(survey.findings());
             SecurityFindings.findings(aggregator.reports(), Instant.now()).stream()
                     .filter(finding -> !finding.isProblem())
                     .forEach(findings::add);
-            return new Examination(status, aggregator.asked().size(), findings);
+            return new Examination(survey.status(), aggregator.asked().size(), findings);
         });
     }
 
@@ -196,7 +192,7 @@ public final class StatusCollector {
     /** Returns whether the cluster takes commands through any of these nodes. */
     private CompletableFuture<Boolean> isServed(List<StatusReport> nodes) {
         List<CompletableFuture<Boolean>> asked = nodes.stream()
-                .filter(node -> !node.status().leaderId().isEmpty())
+                .filter(StatusReport::knowsLeader)
                 .map(node -> get(node.url(), PROBE_READ)
                         .handle((response, failure) -> failure == null && provesQuorum(response, node)))
                 .toList();
@@ -208,8 +204,7 @@ public final class StatusCollector {
      * because a leader without a majority steps down.
      */
     private static boolean provesQuorum(NodeResponse response, StatusReport node) {
-        return response.isFromNode()
-                || (response.code().equals("no-such-path") && !node.status().isLeader());
+        return response.isFromNode() || (response.code().equals("no-such-path") && !node.isLeader());
     }
 
     private CompletableFuture<List<StatusReport>> fetchAll() {

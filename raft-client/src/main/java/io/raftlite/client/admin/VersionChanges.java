@@ -51,7 +51,7 @@ public record VersionChanges(AdminRequests cluster) {
             }
             String older = before.reports().stream()
                     .filter(report -> report.response().versions().isEmpty())
-                    .map(report -> report.status().name())
+                    .map(report -> report.name())
                     .collect(Collectors.joining(" and "));
             throw new Refused(
                     "the group cannot rise to version " + to + ": a release without versions runs at "

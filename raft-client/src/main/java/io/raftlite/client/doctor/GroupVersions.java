@@ -1,8 +1,6 @@
 package io.raftlite.client.doctor;
 
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Examination.Finding;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Advice;
 import io.raftlite.protocol.VersionInfo;
 import java.util.ArrayList;
@@ -22,12 +20,11 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
             "; until it rises, the store refuses binary values, keys with white space or =,"
                     + " and deletes by prefix whenever a member is down";
 
-    public static GroupVersions of(ClusterStatus status, List<StatusReport> all) {
-        List<NodeStatus> members = NodeStatuses.unremoved(status).stream()
-                .filter(node -> !NodeStatuses.isForeign(node))
-                .toList();
+    static GroupVersions of(GroupNodes nodes, List<StatusReport> all) {
+        List<NodeState> members =
+                nodes.unremoved().stream().filter(node -> !node.isForeign()).toList();
         List<StatusReport> reports = members.stream()
-                .filter(NodeStatus::reachable)
+                .filter(NodeState::reachable)
                 .flatMap(node -> all.stream()
                         .filter(report -> report.isReachable()
                                 && !report.isOutdated()

@@ -1,11 +1,9 @@
 package io.raftlite.client.doctor;
 
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Examination;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Groups;
 import io.raftlite.client.Groups.Group;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.protocol.OverviewResponse;
@@ -21,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Examines all groups. A fault of a node is one finding, whatever the number of its groups; so is one that several groups have. */
@@ -38,9 +37,9 @@ public final class GroupsExamination {
      * @param byHand how to replace its old copy, if it cannot do that itself
      */
     private record Replica(
-            NodeStatus node,
+            NodeState node,
             String name,
-            ClusterStatus group,
+            Survey group,
             boolean hasLostData,
             Optional<String> fault,
             Optional<Advice> byHand) {}
@@ -57,9 +56,6 @@ public final class GroupsExamination {
     /** The nodes that were told to need a repair, by group. */
     private final Map<String, Set<URI>> repairable = new TreeMap<>();
 
-    /** The names of the groups with a joining member. */
-    private final Set<String> growing = new HashSet<>();
-
     private final List<Finding> findings = new ArrayList<>();
 
     private GroupsExamination(Groups groups, OverviewResponse overview, Map<Group, Survey> surveys) {
@@ -69,18 +65,15 @@ public final class GroupsExamination {
         for (Map.Entry<Group, Survey> group : surveys.entrySet()) {
             Survey survey = group.getValue();
             GroupState state = survey.state();
-            if (state.hasJoiningMember()) {
-                growing.add(group.getKey().name());
-            }
             boolean isRunTime =
                     !group.getKey().kind().isEmpty() && !group.getKey().isCatalog();
-            for (NodeStatus member : NodeStatuses.unremoved(survey.status())) {
-                NodeStatus node = NodeStatuses.ofNode(member);
+            for (NodeState member : survey.nodes().unremoved()) {
+                NodeState node = member.ofNode();
                 replicas.computeIfAbsent(node.url(), url -> new ArrayList<>())
                         .add(new Replica(
                                 node,
                                 group.getKey().name(),
-                                survey.status(),
+                                survey,
                                 state.hasLostData(member),
                                 state.fault(member),
                                 state.replaceCopy(member).filter(advice -> !isRunTime)));
@@ -113,9 +106,8 @@ public final class GroupsExamination {
         replicas.values().forEach(this::examineNode);
         examineGroups();
         // This advice moves members, which needs the quorum of their groups and of the catalog.
-        if (surveys.values().stream()
-                .allMatch(survey -> survey.status().health() != ClusterStatus.Health.UNAVAILABLE)) {
-            findings.addAll(ZoneFindings.of(overview, growing, newNode("")));
+        if (surveys.values().stream().allMatch(Survey::isServing)) {
+            findings.addAll(ZoneFindings.of(overview, growing(), newNode("")));
         }
         groups.all().forEach(group -> group.move().ifPresent(move -> examineMove(group.name(), move)));
         standbys().forEach(this::examineStandby);
@@ -129,7 +121,15 @@ public final class GroupsExamination {
         return findings;
     }
 
-    private static Optional<NodeStatus> find(List<Replica> ofNode, Predicate<NodeStatus> condition) {
+    /** Returns the names of the groups with a joining member. */
+    private Set<String> growing() {
+        return surveys.entrySet().stream()
+                .filter(group -> group.getValue().state().hasJoiningMember())
+                .map(group -> group.getKey().name())
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<NodeState> find(List<Replica> ofNode, Predicate<NodeState> condition) {
         return ofNode.stream().map(Replica::node).filter(condition).findFirst();
     }
 
@@ -137,7 +137,7 @@ public final class GroupsExamination {
     private void examineData(List<Replica> ofNode) {
         List<Replica> running =
                 ofNode.stream().filter(replica -> replica.node.reachable()).toList();
-        if (find(running, NodeStatuses::isOutdated).isEmpty()
+        if (find(running, NodeState::isOutdated).isEmpty()
                 && running.stream()
                         .allMatch(replica ->
                                 replica.hasLostData || replica.node.leaderId().isEmpty())) {
@@ -147,7 +147,7 @@ public final class GroupsExamination {
 
     private void examineNode(List<Replica> ofNode) {
         // A group that has not met the node knows only its id.
-        NodeStatus node = find(
+        NodeState node = find(
                         ofNode,
                         member -> !member.name().equals(member.id())
                                 && !member.id().isEmpty())
@@ -155,8 +155,8 @@ public final class GroupsExamination {
                 .orElse(ofNode.get(0).node);
         long atRisk = ofNode.stream()
                 .filter(replica -> replica.node.voter()
-                        && replica.group.health() != ClusterStatus.Health.UNAVAILABLE
-                        && replica.group.tolerates() == 0)
+                        && replica.group.isServing()
+                        && GroupState.tolerates(replica.group.nodes()) == 0)
                 .count();
         String effect = "; it is a member of " + DisplayText.count(ofNode.size(), "group")
                 + (atRisk == 0 ? "" : ", and one more failure stops " + atRisk);
@@ -164,25 +164,24 @@ public final class GroupsExamination {
                         ofNode,
                         member -> member.reachable()
                                 || member.isVouchedFor()
-                                || NodeStatuses.isForeign(member)
-                                || UnreachableReason.of(member) == UnreachableReason.NOT_OPENED)
+                                || member.isForeign()
+                                || member.reason() == UnreachableReason.NOT_OPENED)
                 .isPresent();
         // A replacement needs a majority.
-        boolean isServed =
-                ofNode.stream().allMatch(replica -> replica.group.health() != ClusterStatus.Health.UNAVAILABLE);
+        boolean isServed = ofNode.stream().allMatch(replica -> replica.group.isServing());
         if (lost.contains(node.url())) {
             problem(
-                    Diagnosis.name(node) + " has lost its data, so the others refuse it" + effect,
+                    node.label() + " has lost its data, so the others refuse it" + effect,
                     isServed
                             ? MemberAdvice.repair(node.id())
                             : "keep it running, and first do what is said about the groups without a leader");
         } else if (!runs) {
             lost.add(node.url());
             if (!isGivenUp(node)) {
-                problem(
-                        Diagnosis.name(node) + " does not respond: " + node.problem() + effect,
-                        UnreachableReason.of(node).advice(),
-                        isServed ? Advice.of("; if it is lost for good, ", replacement(node)) : "");
+                findings.add(NodeFindings.silent(
+                        node,
+                        ": " + node.problem() + effect,
+                        isServed ? Advice.of("; if it is lost for good, ", replacement(node)) : Advice.of("")));
             }
         } else {
             examineRunning(node, ofNode);
@@ -190,44 +189,40 @@ public final class GroupsExamination {
     }
 
     /** Returns whether a stored plan of a recovery calls a node lost. That node must not start with its data. */
-    private boolean isGivenUp(NodeStatus node) {
+    private boolean isGivenUp(NodeState node) {
         return surveys.values().stream().anyMatch(survey -> RecoveryFindings.givenUpBy(
                         survey.aggregator().awaitingRestart())
                 .contains(node.id()));
     }
 
-    private void examineRunning(NodeStatus node, List<Replica> ofNode) {
-        if (find(ofNode, NodeStatus::diskFull).isPresent()) {
-            findings.add(NodeFindings.fullDisk(
-                    node.name(),
-                    Optional.ofNullable(reports.get(node.url()))
-                            .map(StatusReport::directory)
-                            .orElse("")));
+    private void examineRunning(NodeState node, List<Replica> ofNode) {
+        if (find(ofNode, NodeState::diskFull).isPresent()) {
+            findings.add(NodeFindings.fullDisk(node, Optional.ofNullable(reports.get(node.url()))));
         }
         List<Replica> faulty = ofNode.stream()
                 .filter(GroupsExamination::isRepairable)
-                .sorted(Comparator.comparing(replica -> !NodeStatuses.isOutdated(replica.node)))
+                .sorted(Comparator.comparing(replica -> !replica.node.isOutdated()))
                 .toList();
         if (!faulty.isEmpty()) {
             String separator = faulty.size() == 1 ? ": " : "; in " + faulty.get(0).name + ", ";
             faulty.forEach(replica -> repairable
                     .computeIfAbsent(replica.name, first -> new HashSet<>())
                     .add(node.url()));
-            problem(
-                    Diagnosis.name(node) + " needs a repair"
-                            + DisplayText.inGroups(
-                                    faulty.stream().map(Replica::name).toList()) + separator
+            findings.add(NodeFindings.needsRepair(
+                    node,
+                    DisplayText.inGroups(faulty.stream().map(Replica::name).toList())
+                            + separator
                             + faulty.get(0).fault.orElseThrow(),
                     faulty.stream()
                             .flatMap(replica -> replica.byHand.stream())
                             .findFirst()
-                            .orElseGet(() -> MemberAdvice.repair(node.id())));
+                            .orElseGet(() -> MemberAdvice.repair(node.id()))));
         }
     }
 
     /** In a group without a quorum, the fault is one of the findings of that group. */
     private static boolean isRepairable(Replica replica) {
-        return replica.fault.isPresent() && replica.group.health() != ClusterStatus.Health.UNAVAILABLE;
+        return replica.fault.isPresent() && replica.group.isServing();
     }
 
     private void problem(String what, Object... advice) {
@@ -275,7 +270,7 @@ public final class GroupsExamination {
         }
     }
 
-    private Advice replacement(NodeStatus node) {
+    private Advice replacement(NodeState node) {
         if (standbys().stream().anyMatch(standby -> standby.id().equals(node.id()))) {
             return Advice.of(
                     "remove it from all groups: ",
@@ -297,7 +292,7 @@ public final class GroupsExamination {
                 .flatMap(url -> find(replicas.getOrDefault(url, List.of()), node -> !node.id()
                                 .isEmpty())
                         .stream())
-                .map(NodeStatus::id)
+                .map(NodeState::id)
                 .toList();
     }
 
@@ -307,14 +302,14 @@ public final class GroupsExamination {
         List<String> lostIds = lostIds();
         Advice growth = Advice.of(newNode(""));
         surveys.forEach((group, survey) -> {
-            Diagnosis.GroupContext many = new Diagnosis.GroupContext(
+            GroupContext many = new GroupContext(
                     group.name(),
                     explained(group.name()),
                     lostIds,
                     growth,
                     group.move().isPresent(),
                     standbys().stream().map(Groups.Node::id).toList());
-            for (Finding finding : Diagnosis.of(survey.status(), survey.aggregator(), many)) {
+            for (Finding finding : Diagnosis.of(survey, many)) {
                 faults.computeIfAbsent(new Fault(finding.isProblem(), finding.what()), same -> new LinkedHashMap<>())
                         .put(group, Findings.advice(finding));
             }

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the problems of the nodes' machines and settings, whatever the rest of the cluster does. */
+/** Finds the problems of whole nodes, of their machines and of their settings, in clusters with and without groups. */
 final class NodeFindings {
     /** A write to a disk that works takes a few milliseconds, or 100 if the machine is busy. */
     private static final long SLOW_FSYNC_MILLIS = 1_000;
@@ -106,11 +106,25 @@ final class NodeFindings {
                         + when);
     }
 
-    static Finding fullDisk(String node, String directory) {
+    /** @param detail continues the sentence, as {@code moreAdvice} continues the advice */
+    static Finding silent(NodeState node, String detail, Advice moreAdvice) {
+        return Findings.of(
+                true,
+                node.label() + " does not respond" + detail,
+                Advice.of(node.reason().advice(), moreAdvice));
+    }
+
+    /** @param detail continues the sentence */
+    static Finding needsRepair(NodeState node, String detail, Advice advice) {
+        return Findings.of(true, node.label() + " needs a repair" + detail, advice);
+    }
+
+    static Finding fullDisk(NodeState node, Optional<StatusReport> report) {
+        String directory = report.map(StatusReport::directory).orElse("");
         return new Finding(
                 true,
-                "the disk of " + node + " is full" + (directory.isEmpty() ? "" : ": " + directory),
-                "free space on the disk of " + node);
+                "the disk of " + node.name() + " is full" + (directory.isEmpty() ? "" : ": " + directory),
+                "free space on the disk of " + node.name());
     }
 
     /** Returns what is the same for all groups of a node, and what should be the same at all nodes and is not. */

@@ -36,7 +36,7 @@ final class RecoveryFindings {
                     CHOOSE_SIDE));
         }
         List<StatusReport> left = with(ConditionCode.LEFT_BEHIND, examined);
-        if (left.isEmpty() || examined.stream().anyMatch(node -> node.status().isLeader())) {
+        if (left.isEmpty() || examined.stream().anyMatch(node -> node.isLeader())) {
             return Optional.empty();
         }
         return Optional.of(new Finding(

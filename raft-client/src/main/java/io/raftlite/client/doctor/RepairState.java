@@ -1,11 +1,11 @@
 package io.raftlite.client.doctor;
 
 import io.raftlite.client.Members.Member;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.Repair.Cause;
 import io.raftlite.health.GroupHealth;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.MemberKind;
 import io.raftlite.protocol.StatusResponse.Condition;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +20,7 @@ import java.util.OptionalLong;
  * @param leader the status of the leader, if it responds
  * @param foundsAlone whether the member would bootstrap a second cluster on an empty directory
  * @param needsCatalog whether the next step needs the catalog: the node reads that before it gives up a copy that it has closed as outdated
+ * @param hasHalted whether the member still responds, but has left the protocol after an error
  */
 public record RepairState(
         Member member,
@@ -29,10 +30,8 @@ public record RepairState(
         Optional<StatusReport> leader,
         int tolerates,
         boolean foundsAlone,
-        boolean needsCatalog) {
-
-    /** The detail of {@link Next#DOWN} for a member that has halted with sound data. */
-    public static final String HALTED = "it has halted";
+        boolean needsCatalog,
+        boolean hasHalted) {
 
     /** What a repair does next. */
     public enum Next {
@@ -84,7 +83,7 @@ public record RepairState(
             Member unknown = new Member(
                     wanted,
                     wanted,
-                    survey.status().nodes().get(0).url(),
+                    survey.nodes().all().get(0).url(),
                     "voter",
                     false,
                     false,
@@ -94,13 +93,12 @@ public record RepairState(
             Next next =
                     group.reports().stream().anyMatch(StatusReport::isOutdated) ? Next.ONLY_OUTDATED : Next.NO_QUORUM;
             return Optional.of(
-                    new RepairState(unknown, Optional.empty(), next, wanted, Optional.empty(), 0, false, false));
+                    new RepairState(unknown, Optional.empty(), next, wanted, Optional.empty(), 0, false, false, false));
         }
-        return MemberLists.find(survey.status().nodes(), wanted, NodeStatus::id, node -> NodeStatuses.ofNode(node)
+        return MemberLists.find(survey.nodes().all(), wanted, NodeState::id, node -> node.ofNode()
                         .name())
-                .or(() -> survey.status().nodes().stream()
-                        .filter(node ->
-                                NodeStatuses.ofNode(node).url().toString().equals(wanted))
+                .or(() -> survey.nodes().all().stream()
+                        .filter(node -> node.ofNode().url().toString().equals(wanted))
                         .findFirst())
                 .flatMap(node -> group.members().stream()
                         .filter(member -> member.id().equals(node.id()))
@@ -109,7 +107,7 @@ public record RepairState(
     }
 
     /** The member in its group. */
-    private record Subject(GroupState group, NodeStatus node, Member member) {
+    private record Subject(GroupState group, NodeState node, Member member) {
 
         RepairState state() {
             Optional<Condition> failure = group.openFailure(node).filter(cause -> cause.is(ConditionCode.OPEN_FAILED));
@@ -121,7 +119,7 @@ public record RepairState(
                 return state(Next.DOWN, node.problem());
             }
             if (own == MemberState.HALTED && !isDamaged()) {
-                return state(Next.DOWN, HALTED);
+                return state(Next.DOWN, "it has halted");
             }
             boolean seemsSound = cause().isEmpty() && own != MemberState.NOT_OPENED;
             if (seemsSound
@@ -130,7 +128,7 @@ public record RepairState(
                             .isPresent()) {
                 return state(Next.SPLIT, "");
             }
-            if (seemsSound && (isReady() || group.status().leader().isPresent() || hasQuorumOfOthers())) {
+            if (seemsSound && (isReady() || group.nodes().leader().isPresent() || hasQuorumOfOthers())) {
                 return state(isReady() ? Next.NOTHING : Next.OBSERVE, "it is not ready");
             }
             if (!hasQuorumOfOthers()) {
@@ -159,7 +157,7 @@ public record RepairState(
                                 + leader.status().version());
             }
             // At a plain node, the operator moves the directory aside.
-            boolean movesAside = isDamaged() && !NodeStatuses.ofNode(node).url().equals(node.url());
+            boolean movesAside = isDamaged() && !node.ofNode().url().equals(node.url());
             if (movesAside && group.has(node, Subject::isBeforeRelease15)) {
                 return state(Next.OLD_RELEASE, "it runs release " + node.version());
             }
@@ -180,7 +178,7 @@ public record RepairState(
             if (isDamaged()) {
                 return Optional.of(Cause.DAMAGED);
             }
-            if (member.kind().equals("joining")
+            if (MemberKind.JOINING.is(member.kind())
                     || group.recorded(node).filter(MemberInfo::isBarred).isPresent()) {
                 return Optional.of(Cause.UNFINISHED);
             }
@@ -203,7 +201,7 @@ public record RepairState(
         }
 
         private Optional<StatusReport> leader() {
-            return group.status().leader().flatMap(group::report);
+            return group.nodes().leader().flatMap(group::report);
         }
 
         private RepairState state(Next next, String detail) {
@@ -213,9 +211,10 @@ public record RepairState(
                     next,
                     detail,
                     leader(),
-                    group.status().tolerates(),
+                    GroupState.tolerates(group.nodes()),
                     group.has(node, own -> own.response().foundsAlone()),
-                    next == Next.MOVE_ASIDE && group.isOutdated(node) && !node.reachable());
+                    next == Next.MOVE_ASIDE && group.isOutdated(node) && !node.reachable(),
+                    node.isHalted());
         }
     }
 }

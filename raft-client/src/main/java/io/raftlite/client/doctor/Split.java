@@ -19,7 +19,7 @@ record Split(StatusReport leader, StatusReport witness) {
 
     static Optional<Split> find(List<StatusReport> reports) {
         return reports.stream()
-                .filter(report -> report.status().isLeader() && !report.isOutdated())
+                .filter(report -> report.isLeader() && !report.isOutdated())
                 .flatMap(leader -> reports.stream().map(witness -> new Split(leader, witness)))
                 .filter(split -> split.lacksConfiguration() && !split.mayBeDelay(reports))
                 .max(Comparator.comparing(Split::suspectsLeader));
@@ -66,7 +66,7 @@ record Split(StatusReport leader, StatusReport witness) {
     }
 
     private boolean follows(StatusReport node) {
-        return !node.status().isHalted() && Diagnosis.follows(node.status(), leader.status());
+        return !node.status().isHalted() && node.status().follows(leader.status());
     }
 
     boolean suspectsLeader() {
@@ -74,8 +74,8 @@ record Split(StatusReport leader, StatusReport witness) {
     }
 
     Finding finding() {
-        String one = Diagnosis.name(leader.status());
-        String other = Diagnosis.name(witness.status());
+        String one = leader.status().label();
+        String other = witness.status().label();
         if (!suspectsLeader()) {
             return Findings.of(
                     true,

@@ -3,7 +3,6 @@ package io.raftlite.client.doctor;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Members.Member;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.health.MemberHealth;
 import io.raftlite.protocol.OverviewResponse;
@@ -27,7 +26,7 @@ public final class StatusAggregator {
     private final Optional<StatusReport> newest;
 
     /** The nodes of the group according to the list of groups, for the case that none reports a configuration; empty if unknown. */
-    private final List<NodeStatus> listed;
+    private final List<NodeState> listed;
 
     public StatusAggregator(List<StatusReport> asked) {
         this(asked, List.of());
@@ -35,18 +34,17 @@ public final class StatusAggregator {
 
     /** Combines the reports of a group that an overview lists. */
     public static StatusAggregator of(List<StatusReport> asked, String group, OverviewResponse overview) {
-        List<NodeStatus> listed = new ArrayList<>();
+        List<NodeState> listed = new ArrayList<>();
         overview.groups().stream()
                 .filter(known -> known.name().equals(group))
                 .flatMap(known -> known.replicas().stream())
                 .forEach(replica -> overview.node(replica.node()).ifPresent(node -> Endpoint.member(node.url())
                         .map(url -> UnreachableReason.STOPPED.status(Endpoint.group(url, group), "no response"))
-                        .ifPresent(silent ->
-                                listed.add(NodeStatuses.known(silent, node.id(), node.name(), replica.voter())))));
+                        .ifPresent(silent -> listed.add(silent.known(node.id(), node.name(), replica.voter())))));
         return new StatusAggregator(asked, listed);
     }
 
-    private StatusAggregator(List<StatusReport> asked, List<NodeStatus> listed) {
+    private StatusAggregator(List<StatusReport> asked, List<NodeState> listed) {
         this.listed = listed;
         this.all = withoutGuesses(asked);
         Map<String, Integer> counts = new LinkedHashMap<>();
@@ -89,11 +87,10 @@ public final class StatusAggregator {
     static Optional<StatusReport> newest(List<StatusReport> reports) {
         return reports.stream()
                 .filter(report -> !report.members().isEmpty() && !report.isOutdated())
-                .filter(report -> !report.status().isLeader() || !Split.isOverruled(report, reports))
-                .max(Comparator.comparing(
-                                (StatusReport report) -> report.status().isLeader())
-                        .thenComparing(report ->
-                                report.status().isLeader() ? report.status().term() : 0)
+                .filter(report -> !report.isLeader() || !Split.isOverruled(report, reports))
+                .max(Comparator.comparing((StatusReport report) -> report.isLeader())
+                        .thenComparing(
+                                report -> report.isLeader() ? report.status().term() : 0)
                         .thenComparing(report -> report.response().configurationIndex()));
     }
 
@@ -136,50 +133,55 @@ public final class StatusAggregator {
         return newest.map(StatusReport::members).orElse(List.of());
     }
 
+    /** Returns the {@link #survey} in the released types. */
+    public ClusterStatus status(boolean isServed) {
+        return survey(isServed).status();
+    }
+
     /**
-     * Returns one status for each member and each removed node that still runs; if no node responds, one for each
+     * Returns one state for each member and each removed node that still runs; if no node responds, one for each
      * endpoint.
      *
      * @param isServed whether the cluster takes commands, although some members cannot be reached from here
      */
-    public ClusterStatus status(boolean isServed) {
+    public Survey survey(boolean isServed) {
         if (newest.isEmpty()) {
             return diagnose(rowsWithoutConfiguration());
         }
         StatusReport best = newest.get();
-        List<NodeStatus> rows = new ArrayList<>();
+        List<NodeState> rows = new ArrayList<>();
         for (Member member : best.members()) {
-            NodeStatus row = row(member);
+            NodeState row = row(member);
             rows.add(isServed && !row.reachable() ? vouched(row, member, best.status()) : row);
         }
         reports.stream()
                 .filter(report -> report.isReachable()
                         && best.members().stream()
                                 .noneMatch(member -> member.id().equals(report.id())))
-                .forEach(report -> rows.add(NodeStatuses.removed(report.status(), report.ownUrl())));
+                .forEach(report -> rows.add(report.status().removed(report.ownUrl())));
         all.stream()
                 .filter(report -> !reports.contains(report))
-                .map(report -> NodeStatuses.known(foreign(report), report.id(), report.name(), false))
+                .map(report -> foreign(report).known(report.id(), report.name(), false))
                 .forEach(rows::add);
         return diagnose(rows);
     }
 
     /** Marks the old copies first, so that none is taken for the leader. */
-    private ClusterStatus diagnose(List<NodeStatus> rows) {
+    private Survey diagnose(List<NodeState> rows) {
         List<String> old = Stream.concat(
                         reports.stream().filter(StatusReport::isOutdated),
                         Split.find(reports).filter(Split::suspectsLeader).map(Split::leader).stream())
                 .map(StatusReport::id)
                 .toList();
-        List<NodeStatus> marked = rows.stream()
-                .map(row -> row.reachable() && old.contains(row.id())
-                        ? NodeStatuses.judged(row, MemberHealth.OUTDATED)
-                        : row)
+        List<NodeState> marked = rows.stream()
+                .map(row -> row.reachable() && old.contains(row.id()) ? row.judged(MemberHealth.OUTDATED) : row)
                 .toList();
-        ClusterStatus status = Diagnosis.of(marked, reports, members(), awaitingRestart());
-        return twoSides()
-                .map(choice -> new ClusterStatus(status.nodes(), status.health(), List.of(choice)))
-                .orElse(status);
+        GroupState state = new GroupState(new GroupNodes(marked), reports, members());
+        Diagnosis diagnosis = new Diagnosis(state, awaitingRestart(), Optional.empty());
+        GroupNodes judged =
+                state.nodes().map(node -> node.judged(state.judged(node).state()));
+        return new Survey(
+                this, judged, diagnosis.health(), twoSides().map(List::of).orElseGet(diagnosis::findings));
     }
 
     /** See {@link RecoveryFindings#ofTwoSides}. A stored plan shows that the operator has chosen. */
@@ -188,7 +190,7 @@ public final class StatusAggregator {
     }
 
     /** An endpoint without the group is no member of it. It is only listed if no node has the group. */
-    private List<NodeStatus> rowsWithoutConfiguration() {
+    private List<NodeState> rowsWithoutConfiguration() {
         if (!listed.isEmpty()) {
             return listed.stream().map(this::listedRow).toList();
         }
@@ -196,54 +198,47 @@ public final class StatusAggregator {
         return all.stream()
                 .filter(report -> !isFound
                         || !report.conditions().isEmpty()
-                        || UnreachableReason.of(report.status()) != UnreachableReason.NOT_OPENED)
+                        || report.status().reason() != UnreachableReason.NOT_OPENED)
                 .map(StatusReport::status)
                 .toList();
     }
 
-    private NodeStatus listedRow(NodeStatus member) {
+    private NodeState listedRow(NodeState member) {
         return all.stream()
                 .filter(report -> report.ownUrl().equals(member.url()))
                 .max(Comparator.comparing(StatusReport::isReachable))
-                .map(own -> NodeStatuses.known(
-                        own.status(), own.isReachable() ? own.id() : member.id(), member.name(), member.voter()))
+                .map(own ->
+                        own.status().known(own.isReachable() ? own.id() : member.id(), member.name(), member.voter()))
                 .orElse(member);
     }
 
-    private NodeStatus foreign(StatusReport node) {
+    private NodeState foreign(StatusReport node) {
         boolean isLeftBehind = reports.stream().anyMatch(ours -> isLeftBehind(node, ours));
-        return NodeStatuses.unreachable(
+        return NodeState.unreachable(
                 node.url(),
-                isLeftBehind ? NodeStatuses.LEFT_BEHIND : NodeStatuses.FOREIGN,
+                isLeftBehind ? NodeProblem.LEFT_BEHIND : NodeProblem.FOREIGN,
                 "belongs to another cluster: " + (isLeftBehind ? "the one from before the recovery, " : "")
                         + node.clusterId() + BootstrapFindings.suffix(node));
     }
 
-    private NodeStatus row(Member member) {
-        Optional<NodeStatus> own = reports.stream()
+    private NodeState row(Member member) {
+        Optional<NodeState> own = reports.stream()
                 .map(StatusReport::status)
                 .filter(status -> status.reachable() && status.id().equals(member.id()))
                 .findFirst();
         if (own.isPresent()) {
             // Its own configuration may be old, or empty.
-            NodeStatus known =
-                    NodeStatuses.known(own.get(), member.id(), own.get().name(), StatusReport.hasVote(member));
-            return NodeStatuses.seen(known, member.refusal(), member.waitsFor());
+            NodeState known = own.get().known(member.id(), own.get().name(), StatusReport.hasVote(member));
+            return known.seen(member.refusal(), member.waitsFor());
         }
-        return NodeStatuses.seen(
-                NodeStatuses.known(
-                        all.stream()
-                                .map(StatusReport::status)
-                                .filter(status ->
-                                        !status.reachable() && status.url().equals(member.url()))
-                                .findFirst()
-                                .orElseGet(() -> UnreachableReason.STOPPED.status(
-                                        member.url(), "another node responds at this address")),
-                        member.id(),
-                        name(member),
-                        StatusReport.hasVote(member)),
-                member.refusal(),
-                member.waitsFor());
+        return all.stream()
+                .map(StatusReport::status)
+                .filter(status -> !status.reachable() && status.url().equals(member.url()))
+                .findFirst()
+                .orElseGet(
+                        () -> UnreachableReason.STOPPED.status(member.url(), "another node responds at this address"))
+                .known(member.id(), name(member), StatusReport.hasVote(member))
+                .seen(member.refusal(), member.waitsFor());
     }
 
     /**
@@ -264,11 +259,11 @@ public final class StatusAggregator {
      * Adds the role of a member that cannot be reached from here. Only the leader knows whether members respond; a
      * follower knows only the leader.
      */
-    private static NodeStatus vouched(NodeStatus row, Member member, NodeStatus newest) {
+    private static NodeState vouched(NodeState row, Member member, NodeState newest) {
         if (member.id().equals(newest.leaderId())) {
-            return NodeStatuses.vouched(row, NodeStatuses.LEADER, newest.term());
+            return row.vouched(NodeRole.LEADER, newest.term());
         }
         boolean mayRun = member.reachable() || !newest.isLeader();
-        return mayRun ? NodeStatuses.vouched(row, StatusReport.hasVote(member) ? "follower" : "learner", 0) : row;
+        return mayRun ? row.vouched(StatusReport.hasVote(member) ? NodeRole.FOLLOWER : NodeRole.LEARNER, 0) : row;
     }
 }

@@ -3,12 +3,13 @@ package io.raftlite.client.doctor;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Members.Member;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.health.MemberHealth;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.LeaderInfo;
+import io.raftlite.protocol.MemberKind;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.protocol.StatusResponse.Condition;
@@ -20,20 +21,24 @@ import java.util.Locale;
 /**
  * The response of one node to the request for its status, or the reason why there is none.
  *
- * @param status the status for the public interface
+ * @param status what follows from this response alone
  * @param members the members of its configuration
  * @param response what the node has sent; empty if it does not respond, except for why it has failed to open its group
- * @param halted why the node has halted; empty if it runs
+ * @param halt why the node has halted, if it has
  * @param receivedAt when the response came, by the clock of this machine
  */
 public record StatusReport(
-        NodeStatus status, List<Member> members, StatusResponse response, String halted, Instant receivedAt) {
+        NodeState status, List<Member> members, StatusResponse response, Halt halt, Instant receivedAt) {
     /** Assumed for a node that reports no version. */
     private static final String FIRST_RELEASE = "1.0";
 
     public static StatusReport unreachable(URI endpoint, Throwable failure) {
         return new StatusReport(
-                UnreachableReason.statusAfter(endpoint, failure), List.of(), StatusResponse.NONE, "", Instant.now());
+                UnreachableReason.statusAfter(endpoint, failure),
+                List.of(),
+                StatusResponse.NONE,
+                Halt.NONE,
+                Instant.now());
     }
 
     /** Returns the report of a node that has sent something other than its status. It may say why it has not opened the group. */
@@ -50,7 +55,7 @@ public record StatusReport(
                 UnreachableReason.statusAfter(endpoint, refusal),
                 List.of(),
                 RecordJson.read(StatusResponse.class, status),
-                "",
+                Halt.NONE,
                 Instant.now());
     }
 
@@ -60,42 +65,39 @@ public record StatusReport(
         boolean votes = members.stream()
                 .filter(member -> member.id().equals(response.id()))
                 .allMatch(StatusReport::hasVote);
-        String halted = json.has("halted") ? response.halted().orElse("") : haltOfRelease11(response);
-        String memory = response.store().map(store -> memory(store, votes)).orElse("");
-        String problemCode = halted.isEmpty() ? memory : NodeStatuses.HALTED;
-        NodeStatus status = new NodeStatus(
+        Halt halt = Halt.of(response, json.has("halted"));
+        NodeProblem memory = response.store().map(store -> memory(store, votes)).orElse(NodeProblem.NONE);
+        NodeProblem problem = halt.cause() == Halt.Cause.NONE ? memory : NodeProblem.HALTED;
+        NodeState.Own own = new NodeState.Own(
+                true,
+                problem,
+                problem.code().replace('-', ' '),
+                response.commitIndex(),
+                response.appliedIndex(),
+                response.leader().map(LeaderInfo::id).orElse(""),
+                response.diskFull(),
+                response.version().isEmpty() ? FIRST_RELEASE : response.version());
+        NodeState status = new NodeState(
                 endpoint,
                 response.id(),
                 response.name().isEmpty() ? endpoint.toString() : response.name(),
                 votes,
-                true,
-                problemCode.replace('-', ' '),
-                response.role().toLowerCase(Locale.ROOT),
+                new NodeRole(response.role().toLowerCase(Locale.ROOT)),
                 response.term(),
-                response.commitIndex(),
-                response.appliedIndex(),
-                response.leader().map(LeaderInfo::id).orElse(""),
                 "",
-                response.diskFull(),
                 underWay(response),
-                response.version().isEmpty() ? FIRST_RELEASE : response.version(),
-                problemCode,
-                "");
-        return new StatusReport(status, members, response, halted, Instant.now());
+                MemberHealth.OK,
+                own);
+        return new StatusReport(status, members, response, halt, Instant.now());
     }
 
-    /** Release 1.1 has no field for a halt. Its halted node says in a sentence that it is about to stop, and knows no leader. */
-    private static String haltOfRelease11(StatusResponse response) {
-        boolean hasHalted = response.unready().orElse("").equals("the node is about to stop")
-                && response.leader().isEmpty();
-        return hasHalted ? "it was stopped, or its log says why" : "";
-    }
-
-    private static String memory(StatusResponse.Store store, boolean votes) {
+    private static NodeProblem memory(StatusResponse.Store store, boolean votes) {
         if (!votes && store.heapTooSmall()) {
-            return NodeStatuses.TOO_SMALL;
+            return NodeProblem.HEAP_TOO_SMALL;
         }
-        return store.memoryFull() ? "memory-full" : store.memoryScarce() ? NodeStatuses.MEMORY_SCARCE : "";
+        return store.memoryFull()
+                ? NodeProblem.MEMORY_FULL
+                : store.memoryScarce() ? NodeProblem.MEMORY_NEARLY_FULL : NodeProblem.NONE;
     }
 
     /** Returns its conditions, or why it has failed to open the group. */
@@ -138,12 +140,12 @@ public record StatusReport(
 
     /** Returns whether a member votes now; a joining one does not yet, and a leaving one still does. */
     static boolean hasVote(Member member) {
-        return member.isVoter() || member.kind().equals("leaving");
+        return member.isVoter() || MemberKind.LEAVING.is(member.kind());
     }
 
-    /** See {@link NodeStatuses#ofNode}. */
+    /** See {@link NodeState#ofNode}. */
     StatusReport ofNode() {
-        return new StatusReport(NodeStatuses.ofNode(status), members, response, halted, receivedAt);
+        return new StatusReport(status.ofNode(), members, response, halt, receivedAt);
     }
 
     /** Returns the data directory of the node, which has that of a group in {@code groups/NAME}; empty if unknown. */
@@ -171,11 +173,23 @@ public record StatusReport(
         return status.reachable();
     }
 
+    public boolean isLeader() {
+        return status.isLeader();
+    }
+
+    public boolean isElecting() {
+        return status.isElecting();
+    }
+
+    public boolean knowsLeader() {
+        return !status.leaderId().isEmpty();
+    }
+
     public String id() {
         return status.id();
     }
 
-    String name() {
+    public String name() {
         return status.name();
     }
 

@@ -1,21 +1,18 @@
 package io.raftlite.client.doctor;
 
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import java.net.URI;
-import java.util.Arrays;
-import java.util.Locale;
 
 /**
  * Why a node has not reported its status. Only a stopped one must be started.
  *
- * <p>The code of the node's error, or the type of the failure, decides the reason. {@link NodeStatus#problemCode} carries it.
+ * <p>The code of the node's error, or the type of the failure, decides the reason.
  */
-public enum UnreachableReason {
+public enum UnreachableReason implements ProblemCode {
     UNAUTHORIZED(Advice.TOKEN),
     FORBIDDEN(Advice.of("use another token, or have its line changed in the file of tokens")),
     UNGROUPED(Advice.of("name no group: ", new Advice("omit RaftClient.group()", "omit --group, unset RAFT_GROUP"))),
@@ -48,16 +45,8 @@ public enum UnreachableReason {
         this.advice = advice;
     }
 
-    /** Returns the reason that {@link NodeStatus#problemCode} names. */
-    public static UnreachableReason of(NodeStatus node) {
-        return Arrays.stream(values())
-                .filter(reason -> node.problemCode().equals(reason.code()))
-                .findFirst()
-                .orElse(STOPPED);
-    }
-
     /** Returns the status of a node that could not be asked. */
-    static NodeStatus statusAfter(URI url, Throwable failure) {
+    static NodeState statusAfter(URI url, Throwable failure) {
         String text = String.valueOf(failure.getMessage());
         if (!(failure instanceof HttpFailure http)) {
             return STOPPED.status(url, text);
@@ -75,7 +64,7 @@ public enum UnreachableReason {
     }
 
     /** Returns the status of a node that has responded with something else. */
-    static NodeStatus statusAfter(URI url, NodeResponse response) {
+    static NodeState statusAfter(URI url, NodeResponse response) {
         boolean namesGroup = !Endpoint.groupPath(response.from()).isEmpty();
         return switch (response.code()) {
             case "unauthorized" -> UNAUTHORIZED.status(url, "needs a token: " + response.reason());
@@ -92,12 +81,8 @@ public enum UnreachableReason {
         };
     }
 
-    NodeStatus status(URI url, String problem) {
-        return NodeStatuses.unreachable(url, code(), problem);
-    }
-
-    private String code() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    NodeState status(URI url, String problem) {
+        return NodeState.unreachable(url, this, problem);
     }
 
     private static String cause(NodeResponse response) {
@@ -106,7 +91,7 @@ public enum UnreachableReason {
     }
 
     /** Returns the verdict for a cluster in which no node has sent its status, one of them for this reason. */
-    String summary(NodeStatus node) {
+    String summary(NodeState node) {
         return switch (this) {
             case NOT_OPENED, UNGROUPED -> "found no group " + Endpoint.groupName(node.url());
             case UNAUTHORIZED, FORBIDDEN, GROUPED -> "the nodes refuse the request";

@@ -159,7 +159,7 @@ class HealthViewsTest {
                     new CommandContext(client, out, out, CommandContext.Format.text, false, false),
                     members,
                     status,
-                    GroupVersions.of(status, List.of()));
+                    new GroupVersions(List.of(), false));
         }
         return text.toString();
     }

@@ -2,7 +2,6 @@ package io.raftlite.client.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
 import java.io.IOException;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class UnreachableReasonTest {
     private static final URI NODE = URI.create("https://a:1");
 
-    private static NodeStatus refusal(int status, String code, String detail) {
+    private static NodeState refusal(int status, String code, String detail) {
         return UnreachableReason.statusAfter(
                 NODE,
                 new NodeResponse(
@@ -23,13 +22,13 @@ class UnreachableReasonTest {
                         "{\"code\":\"" + code + "\",\"detail\":\"" + detail + "\",\"outcome\":\"not-applied\"}"));
     }
 
-    private static UnreachableReason reason(NodeStatus node) {
-        return UnreachableReason.of(node);
+    private static UnreachableReason reason(NodeState node) {
+        return node.reason();
     }
 
     @Test
     void node_that_needs_a_token_is_not_stopped() {
-        NodeStatus node = refusal(401, "unauthorized", "the request has no token; send the header Authorization");
+        NodeState node = refusal(401, "unauthorized", "the request has no token; send the header Authorization");
 
         assertThat(node.problem()).isEqualTo("needs a token: the request has no token");
         assertThat(reason(node)).isEqualTo(UnreachableReason.UNAUTHORIZED);
@@ -37,7 +36,7 @@ class UnreachableReasonTest {
 
     @Test
     void node_that_accepts_only_tls_needs_another_address() {
-        NodeStatus node = refusal(400, "not-encrypted", "this node accepts only TLS");
+        NodeState node = refusal(400, "not-encrypted", "this node accepts only TLS");
 
         assertThat(node.problem()).isEqualTo("it accepts only TLS, so its address begins with https://");
         assertThat(reason(node)).isEqualTo(UnreachableReason.TLS_ONLY);
@@ -53,7 +52,7 @@ class UnreachableReasonTest {
 
     @Test
     void node_whose_certificate_is_not_trusted_needs_a_ca_file() {
-        NodeStatus node = UnreachableReason.statusAfter(
+        NodeState node = UnreachableReason.statusAfter(
                 NODE, new HttpFailure(new SSLPeerUnverifiedException("other host"), false));
 
         assertThat(reason(node)).isEqualTo(UnreachableReason.DISTRUSTED);
@@ -61,9 +60,9 @@ class UnreachableReasonTest {
 
     @Test
     void only_a_node_that_refuses_connections_is_stopped() {
-        NodeStatus refused =
+        NodeState refused =
                 UnreachableReason.statusAfter(NODE, new HttpFailure(new java.net.ConnectException("no"), false));
-        NodeStatus late =
+        NodeState late =
                 UnreachableReason.statusAfter(NODE, new HttpFailure(new java.io.InterruptedIOException("late"), true));
 
         assertThat(reason(refused)).isEqualTo(UnreachableReason.STOPPED);
@@ -80,7 +79,7 @@ class UnreachableReasonTest {
         call.initCause(lookup);
 
         for (IOException cause : java.util.List.of(lookup, call)) {
-            NodeStatus node = UnreachableReason.statusAfter(NODE, new HttpFailure(cause, false));
+            NodeState node = UnreachableReason.statusAfter(NODE, new HttpFailure(cause, false));
 
             assertThat(node.problem()).isEqualTo("no response from DNS");
             assertThat(reason(node)).isEqualTo(UnreachableReason.SLOW_DNS);

@@ -33,13 +33,9 @@ class VerdictTest {
     }
 
     private static NodeStatus down(String name) {
-        return NodeStatuses.known(
-                UnreachableReason.STOPPED.status(
-                        URI.create("http://" + name.toLowerCase(java.util.Locale.ROOT) + ":5000"),
-                        "connection refused"),
-                name,
-                name,
-                true);
+        return NodeStatuses.of(UnreachableReason.STOPPED
+                .status(URI.create("http://" + name.toLowerCase(java.util.Locale.ROOT) + ":5000"), "connection refused")
+                .known(name, name, true));
     }
 
     private static String verdict(NodeStatus... nodes) {
@@ -88,7 +84,10 @@ class VerdictTest {
         assertThat(verdict(leader, follower, following("C", "follower", ""))).startsWith("degraded: ");
         assertThat(verdict(leader, follower, following("C", "learner", "A"))).startsWith("healthy: ");
         assertThat(verdict(
-                        leader, follower, NodeStatuses.seen(up("C", "follower", 9), "two nodes are named \"C\"", "")))
+                        leader,
+                        follower,
+                        NodeStatuses.of(
+                                NodeStatuses.parse(up("C", "follower", 9)).seen("two nodes are named \"C\"", ""))))
                 .startsWith("degraded: A leads in term 3, but messages to or from C (http://c:5000) are refused: "
                         + "two nodes are named \"C\"");
     }
