@@ -194,7 +194,7 @@ public final class Transaction {
         StoreTransaction transaction = requireValid(new StoreTransaction(conditions, steps));
         // A step that reads bytes would raise the version, so any other transaction first tries to read text.
         StoreTransaction first =
-                transaction.reads() > 0 && transaction.isExtended() ? transaction.readingBytes() : transaction;
+                transaction.reads() > 0 && transaction.mayReadBytes() ? transaction.readingBytes() : transaction;
         if (used.isEmpty()) {
             return send(first);
         }
@@ -230,7 +230,7 @@ public final class Transaction {
                 .exceptionallyCompose(failure -> maySkipSession(failure)
                         ? cluster.leader().send(keyed(transaction))
                         : CompletableFuture.failedFuture(failure))
-                .exceptionallyCompose(failure -> transaction.isExtended()
+                .exceptionallyCompose(failure -> transaction.versionNeeded() > StoreTransaction.BASE_VERSION
                         ? OlderNodes.explain(failure, cluster)
                         : CompletableFuture.failedFuture(failure))
                 .thenCompose(response -> result(transaction, response));

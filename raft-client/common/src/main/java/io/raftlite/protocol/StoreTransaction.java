@@ -24,11 +24,20 @@ import okio.ByteString;
  *   u16  number of steps; for each: u8 action, text key; to set or append also text value, u64 lease, u64 time to live
  * </pre>
  *
- * <p>These fields follow {@link BinaryFields#MAGIC} and the kind, in the log and in a client's batch. The kind is {@link #EXTENDED_KIND} only if it {@linkplain #isExtended needs that}.
+ * <p>These fields follow {@link BinaryFields#MAGIC} and the kind, in the log and in a client's batch. The kind is that of the {@linkplain #versionNeeded version that it needs}.
  */
 public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     public static final byte KIND = 16;
     public static final byte EXTENDED_KIND = 22;
+
+    /** The version of a store that has never risen, as in release 1.5. */
+    public static final int BASE_VERSION = 3;
+
+    /** The first version with binary values, and with any text as a key. */
+    public static final int EXTENDED_VERSION = 4;
+
+    /** The kind for each version, from {@link #BASE_VERSION} on. */
+    private static final List<Byte> KINDS = List.of(KIND, EXTENDED_KIND);
 
     /** The shortest TTL: enough for a client to renew a lease during a change of leader. */
     public static final long MIN_TTL_MILLIS = 1_000;
@@ -119,23 +128,25 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         }
     }
 
-    /** What a step does. */
+    /** What a step does. Each action names the first version of the store that has it. */
     public enum Action {
-        SET('s'),
-        DELETE('d'),
+        SET('s', BASE_VERSION),
+        DELETE('d', BASE_VERSION),
         /** Reads a text. If the value is binary, the transaction changes nothing. */
-        GET('g'),
+        GET('g', BASE_VERSION),
         /** Sets a new key, whose name is the given prefix and the index of the command. */
-        APPEND('a'),
+        APPEND('a', BASE_VERSION),
         /** Reads any value. */
-        GET_BYTES('b'),
+        GET_BYTES('b', EXTENDED_VERSION),
         /** Removes all keys that begin with the given one, which may be empty. */
-        DELETE_PREFIX('p');
+        DELETE_PREFIX('p', EXTENDED_VERSION);
 
         private final char code;
+        private final int firstVersion;
 
-        Action(char code) {
+        Action(char code, int firstVersion) {
             this.code = code;
+            this.firstVersion = firstVersion;
         }
 
         public boolean isRead() {
@@ -176,11 +187,8 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
             return action == Action.SET || action == Action.APPEND;
         }
 
-        public boolean isExtended() {
-            return action == Action.GET_BYTES
-                    || action == Action.DELETE_PREFIX
-                    || value.isBinary()
-                    || !isTextCommandKey(key);
+        public int versionNeeded() {
+            return Math.max(action.firstVersion, versionNeededBy(key, value));
         }
     }
 
@@ -204,19 +212,25 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
                 && key.chars().skip(prefix.length()).allMatch(letter -> letter >= '0' && letter <= '9');
     }
 
-    /** Returns whether the transaction has anything that release 1.5 lacks, so that the store needs version 4. */
-    public boolean isExtended() {
+    /** Returns the first version of the store that has all its actions, keys and values. */
+    public int versionNeeded() {
+        int version = BASE_VERSION;
         for (Step step : steps) {
-            if (step.isExtended()) {
-                return true;
-            }
+            version = Math.max(version, step.versionNeeded());
         }
         for (Condition condition : conditions) {
-            if (condition.value.isBinary() || !isTextCommandKey(condition.key)) {
-                return true;
-            }
+            version = Math.max(version, versionNeededBy(condition.key, condition.value));
         }
-        return false;
+        return version;
+    }
+
+    private static int versionNeededBy(String key, Content value) {
+        return value.isBinary() || !isTextCommandKey(key) ? EXTENDED_VERSION : BASE_VERSION;
+    }
+
+    /** Returns whether {@link #readingBytes} needs no higher version than this transaction. */
+    public boolean mayReadBytes() {
+        return versionNeeded() >= Action.GET_BYTES.firstVersion;
     }
 
     public boolean isReadOnly() {
@@ -248,7 +262,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
 
     /** Returns the bytes for the log. */
     public ByteBuffer encoded() {
-        return BinaryFields.of(isExtended() ? EXTENDED_KIND : KIND, out -> {
+        return BinaryFields.of(KINDS.get(versionNeeded() - BASE_VERSION), out -> {
             out.writeShort(conditions.size());
             for (Condition condition : conditions) {
                 write(condition, out);
@@ -292,7 +306,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         ByteBuffer in = command.duplicate();
         try {
             byte kind = in.getInt() == BinaryFields.MAGIC ? in.get() : 0;
-            if (kind != KIND && kind != EXTENDED_KIND) {
+            if (!KINDS.contains(kind)) {
                 throw new IllegalArgumentException("the command is no transaction");
             }
             List<Condition> conditions = new ArrayList<>();
@@ -306,7 +320,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
             BinaryFields.requireEnd(in);
             StoreTransaction transaction = new StoreTransaction(conditions, steps);
             transaction.requireValid();
-            if (kind == KIND && transaction.isExtended()) {
+            if (transaction.versionNeeded() > BASE_VERSION + KINDS.indexOf(kind)) {
                 throw new IllegalArgumentException(
                         "the transaction has a key, value or step that its kind does not allow");
             }

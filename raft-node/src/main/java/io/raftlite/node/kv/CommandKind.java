@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public enum CommandKind {
     /** See {@link StoreTransaction}. */
-    TRANSACTION(StoreTransaction.KIND, 3, 1),
+    TRANSACTION(StoreTransaction.KIND, StoreTransaction.BASE_VERSION, 1),
     /** See {@link LeaseCommand}, also for the next two kinds. */
     OPEN_LEASE(17, 3, 1),
     RENEW_LEASES(18, 3, 1),
@@ -23,7 +23,7 @@ public enum CommandKind {
     /** See {@link StoreReplacement#announcement}. */
     REPLACEMENT(21, 3, 0),
     /** A transaction with binary values, any text as a key, or a delete by prefix. */
-    EXTENDED_TRANSACTION(StoreTransaction.EXTENDED_KIND, 4, 1);
+    EXTENDED_TRANSACTION(StoreTransaction.EXTENDED_KIND, StoreTransaction.EXTENDED_VERSION, 1);
 
     /** The versions of the store. Release 1.5 has version 3. A new store rises at once, because a later rise needs every member. */
     public static final Versions VERSIONS = new Versions(

@@ -24,7 +24,10 @@ public final class EquivalentCommands {
     }
 
     private static boolean isText(Step step) {
-        return changesOneKey(step) && step.lease() == 0 && step.ttlMillis() == 0 && !step.isExtended();
+        return changesOneKey(step)
+                && step.lease() == 0
+                && step.ttlMillis() == 0
+                && step.versionNeeded() == StoreTransaction.BASE_VERSION;
     }
 
     private static boolean changesOneKey(Step step) {

@@ -58,9 +58,9 @@ final class StoreWrites {
         return members.name(node.status().leader());
     }
 
-    /** Returns whether the store takes bytes and any key, as far as this node has applied the log. */
-    boolean hasRisen() {
-        return versionInForce() >= CommandKind.EXTENDED_TRANSACTION.version();
+    /** Returns whether the store has a version, as far as this node has applied the log. */
+    boolean isInForce(int version) {
+        return version <= CommandKind.VERSIONS.existing() || version <= versionInForce();
     }
 
     private long versionInForce() {

@@ -126,7 +126,7 @@ final class SubmitBatch extends BatchRequest {
     private void addTransaction(SubmitBody body, AccessRights rights) {
         StoreTransaction transaction = StoreTransaction.decode(body.data());
         // Otherwise a reader could raise the version by the kind alone.
-        if (CommandKind.of(body.data()) == CommandKind.EXTENDED_TRANSACTION && !transaction.isExtended()) {
+        if (CommandKind.of(body.data()).version() > transaction.versionNeeded()) {
             throw new IllegalArgumentException("the transaction does not need its kind");
         }
         TransactionHandlers.admit(rights, transaction, writes);

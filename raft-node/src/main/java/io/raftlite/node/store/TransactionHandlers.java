@@ -41,7 +41,7 @@ final class TransactionHandlers {
     private CompletableFuture<ApiResponse> submit(ApiRequest request) {
         StoreTransaction transaction = TransactionBody.parse(request.body());
         admit(request.sender().rights(), transaction, writes);
-        boolean readsBytes = request.has(Parameter.BINARY) && transaction.isExtended();
+        boolean readsBytes = request.has(Parameter.BINARY) && transaction.mayReadBytes();
         return submit(request, readsBytes ? transaction.readingBytes() : transaction, request.origin());
     }
 
@@ -50,12 +50,12 @@ final class TransactionHandlers {
         StorePermissions.requireTransaction(rights, transaction);
         if (!rights.isForAllKeys(TokenRole.WRITE)
                 && rights.prefixes(TokenRole.WRITE).isEmpty()
-                && transaction.isExtended()
-                && !writes.hasRisen()) {
+                && !writes.isInForce(transaction.versionNeeded())) {
             throw new ProblemException(
                     Problem.FORBIDDEN,
-                    "'" + rights.name() + "' can only read, and this transaction would raise the store to version 4;"
-                            + " until then, the store has no binary value, and no key with white space or '='");
+                    "'" + rights.name() + "' can only read, and this transaction would raise the store to version "
+                            + transaction.versionNeeded()
+                            + "; until then, the store has no binary value, and no key with white space or '='");
         }
     }
 
@@ -68,7 +68,7 @@ final class TransactionHandlers {
             StoreTransactionResult result = StoreTransactionResult.decode(applied.result());
             if (result.outcome() == StoreTransactionResult.Outcome.NOT_TEXT
                     && request.has(Parameter.BINARY)
-                    && !transaction.isExtended()) {
+                    && !transaction.mayReadBytes()) {
                 return submit(request, transaction.readingBytes(), second(origin));
             }
             return CompletableFuture.completedFuture(
