@@ -430,6 +430,12 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                 .restore(content, RestoreProtocol.begin(maxBytes, risenTo), ownIndex(backup), List.of(first));
     }
 
+    /** Returns whether a restore of this node has failed because the members have dropped it, so that repeating it may help. */
+    @SuppressWarnings("ReferenceEquality")
+    public static boolean isObsolete(RaftException failure) {
+        return failure == RestoreSender.OBSOLETE;
+    }
+
     /** Waits until a restore completes at this member, as long as the member applies chunks or reads the backup. */
     private Optional<Completion> awaitCompletion(long restore) {
         long seen;

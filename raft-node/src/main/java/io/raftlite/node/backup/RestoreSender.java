@@ -19,6 +19,12 @@ import java.util.function.LongFunction;
 
 /** Sends one backup to a {@link RestorableMachine}, chunk by chunk; blocks. */
 final class RestoreSender {
+    /** The refusal for {@link Outcome#OBSOLETE}. Its identity tells it from other conflicts. */
+    @SuppressWarnings("StaticAssignmentOfThrowable") // It has no stack trace.
+    static final Rejected OBSOLETE = new Rejected(
+            Rejected.Reason.CONFLICT,
+            "another restore has started meanwhile, or this one was idle for too long; it has changed nothing");
+
     /** Several chunks share an fsync and a round trip. Together they take half of what a lane of calls always accepts. */
     private static final int USUAL_IN_FLIGHT = 8;
 
@@ -96,7 +102,7 @@ final class RestoreSender {
         window.onRefusal();
         for (Chunk chunk : rejected) {
             if (outcome(log.prepare(chunk.command)) == Outcome.OBSOLETE) {
-                throw obsolete();
+                throw OBSOLETE;
             }
         }
     }
@@ -119,7 +125,7 @@ final class RestoreSender {
         }
         return switch (outcome(last)) {
             case ACCEPTED -> last.index();
-            case OBSOLETE -> throw obsolete();
+            case OBSOLETE -> throw OBSOLETE;
             case UNREADABLE ->
                 index(completion
                         .apply(restore)
@@ -140,11 +146,5 @@ final class RestoreSender {
 
     private static Outcome outcome(Applied applied) {
         return Outcome.decode(applied.result());
-    }
-
-    private static Rejected obsolete() {
-        return new Rejected(
-                Rejected.Reason.CONFLICT,
-                "another restore has started meanwhile, or this one was idle for too long; it has changed nothing");
     }
 }

@@ -10,6 +10,7 @@ import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.RepeatedRestore;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.Backup;
+import io.raftlite.node.backup.NodeBackups;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
@@ -105,9 +106,7 @@ final class RestoreHandlers {
             return problem.response(String.valueOf(failure.getMessage()), members);
         } catch (CompletionException | RaftException failure) {
             RaftException reason = Calls.reason(failure);
-            // A refused rise is no conflict with another restore: it would be refused again.
-            if (Problem.of(reason) == Problem.CONFLICT
-                    && !String.valueOf(reason.getMessage()).contains("cannot rise")) {
+            if (NodeBackups.isObsolete(reason)) {
                 return Problem.CONFLICT.withHint("repeat the restore", String.valueOf(reason.getMessage()), members);
             }
             return Problem.of(reason).response("the restore failed: " + reason.getMessage(), members);

@@ -276,6 +276,7 @@ class BackupsTest {
 
         assertThatThrownBy(() -> overtaken.restore(file))
                 .isInstanceOf(RaftException.Rejected.class)
+                .isSameAs(RestoreSender.OBSOLETE)
                 .hasMessageContaining("another restore has started");
     }
 
