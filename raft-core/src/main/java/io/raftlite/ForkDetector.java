@@ -3,6 +3,7 @@ package io.raftlite;
 import io.raftlite.Message.AppendRequest;
 import io.raftlite.Message.InstallSnapshot;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,16 @@ import org.jspecify.annotations.Nullable;
  * the old branch may change its members too. It only counts beside a fact that plain Raft rules out.
  */
 final class ForkDetector {
+    /** What this server must do about the request of a leader. */
+    enum Verdict {
+        HANDLE,
+        /** Its leader is ignored already. */
+        DROP,
+        GIVE_WAY,
+        IGNORE_LEADER,
+        HALT
+    }
+
     private final Server server;
     private NodeId ignored = NodeId.NONE;
     private long ignoredTerm;
@@ -43,10 +54,10 @@ final class ForkDetector {
         hash.add(ignored).add(ignoredTerm);
     }
 
-    /** Returns whether this server may handle the request of a leader of its own term, or of a later one. */
-    boolean admits(Message request) {
+    /** Judges the request of a leader of this server's term, or of a later one. Changes nothing. */
+    Verdict judge(Message request) {
         if (request.term() == ignoredTerm && request.envelope().from().equals(ignored)) {
-            return false;
+            return Verdict.DROP;
         }
         NodeId leader = server.role().leader();
         boolean isRival = request.term() == server.term()
@@ -54,30 +65,34 @@ final class ForkDetector {
                 && !leader.equals(request.envelope().from());
         EntryId conflict = conflictIn(request);
         if (!isRival && conflict == null && !bypassesOnlyVoter(request)) {
-            return true;
+            return Verdict.HANDLE;
         }
         long theirs = request.envelope()
                 .handshake()
                 .map(Handshake::configurationIndex)
                 .orElse(0L);
         if (descendsFromOurs(request, theirs)) {
-            server.outdated().take(Outdated.Cause.SUPERSEDED, EntryId.ZERO);
-            return false;
+            return Verdict.GIVE_WAY;
         }
         if (conflict != null && !isRival) {
-            Checks.check(
-                    theirs > 0 && theirs < committed().index(),
-                    conflict.index() < server.log().base().index()
-                            ? "no leader has other entries below the snapshot of this log; after a jump, upgrade the leader, and replace this member"
-                            : "a committed entry is never overwritten",
-                    "the leader has " + conflict + ", commit index " + server.commitIndex() + ", our " + server.log());
-            ignore(request);
-            return false;
+            return theirs > 0 && theirs < committed().index() ? Verdict.IGNORE_LEADER : Verdict.HALT;
         }
-        return true;
+        return Verdict.HANDLE;
     }
 
-    private void ignore(Message request) {
+    /** Halts this server, and names the entry of the request that contradicts its log. */
+    void halt(Message request) {
+        EntryId conflict = Objects.requireNonNull(conflictIn(request));
+        Checks.check(
+                false,
+                conflict.index() < server.log().base().index()
+                        ? "no leader has other entries below the snapshot of this log; after a jump, upgrade the leader, and replace this member"
+                        : "a committed entry is never overwritten",
+                "the leader has " + conflict + ", commit index " + server.commitIndex() + ", our " + server.log());
+    }
+
+    /** Ignores the sender for the rest of its term. Becomes a follower without a leader if that term is higher, or the sender was our leader. */
+    void ignoreAndStepDown(Message request) {
         ignored = request.envelope().from();
         ignoredTerm = request.term();
         server.logger()

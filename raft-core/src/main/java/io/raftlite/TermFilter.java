@@ -39,12 +39,29 @@ final class TermFilter {
             server.voting().refuse(request, "hears leader " + server.role().leader());
         } else if (message.term() < server.term()) {
             rejectStale(message);
-        } else if (!isOfLeader(message) || server.forks().admits(message)) {
-            if (message.term() > server.term()) {
-                adoptTermOf(message);
-            }
-            message.dispatch(server.role());
+        } else if (isOfLeader(message)) {
+            receiveFromLeader(message);
+        } else {
+            handle(message);
         }
+    }
+
+    private void receiveFromLeader(Message request) {
+        ForkDetector forks = server.forks();
+        switch (forks.judge(request)) {
+            case HANDLE -> handle(request);
+            case DROP -> {}
+            case GIVE_WAY -> server.outdated().take(Outdated.Cause.SUPERSEDED, EntryId.ZERO);
+            case IGNORE_LEADER -> forks.ignoreAndStepDown(request);
+            case HALT -> forks.halt(request);
+        }
+    }
+
+    private void handle(Message message) {
+        if (message.term() > server.term()) {
+            adoptTermOf(message);
+        }
+        message.dispatch(server.role());
     }
 
     private static boolean isOfLeader(Message message) {
