@@ -25,10 +25,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import okio.Buffer;
 import okio.BufferedSource;
 import okio.HashingSource;
-import org.jspecify.annotations.Nullable;
 
 /** Transfers one backup from or to a cluster, or one export from it, without holding it in memory. */
 public final class BackupClient {
@@ -40,14 +40,28 @@ public final class BackupClient {
     /** The index of a restore, and the number of keys if it was of a store. */
     public record Restored(long index, OptionalLong keys) {}
 
+    /**
+     * What to download.
+     *
+     * @param noun names it for people
+     * @param filter wraps the target
+     */
+    private record Download(String path, String noun, UnaryOperator<OutputStream> filter, Check check) {}
+
+    /** Reads the response of one node, and throws if it is incomplete. */
+    private interface Check {
+        void run(Body body) throws IOException;
+    }
+
+    private interface Body {
+        /** Writes the body to its target, and unfiltered to {@code observer}. */
+        void copy(OutputStream observer) throws IOException;
+    }
+
     private final AdminRequests cluster;
     private final ProgressListener progress;
     private long bytes;
     private String sha256 = "";
-
-    /** The request of an export; null for a backup. */
-    private @Nullable String exportPath;
-
     private Exported exported = new Exported(0, 0);
 
     public BackupClient(AdminRequests cluster, ProgressListener progress) {
@@ -59,34 +73,40 @@ public final class BackupClient {
 
     /** Writes to a file, which appears only when the backup is complete. */
     public Backup toFile(Path file, CopyOption... options) throws IOException {
-        // Each node that is tried starts from the beginning.
-        AtomicFile.write(
-                file,
-                (channel, temporary) -> download((source, totalBytes) ->
-                        copy(source, totalBytes, Channels.newOutputStream(channel.truncate(0)))),
-                options);
+        save(backup(), file, options);
         return new Backup(bytes, sha256);
     }
 
     /** Writes to a pipe or a device, where nothing can be taken back. */
     public Backup toStream(OutputStream target) throws IOException {
-        download((source, totalBytes) -> send(source, totalBytes, target));
-        target.flush();
+        stream(backup(), target);
         return new Backup(bytes, sha256);
     }
 
     /** Like {@link #toFile}, for the keys with a prefix. */
     public Exported exportToFile(String prefix, Path file, CopyOption... options) throws IOException {
-        exportPath = exportPath(prefix);
-        var unused = toFile(file, options);
+        save(export(prefix), file, options);
         return exported;
     }
 
     /** Like {@link #toStream}, for the keys with a prefix. */
     public Exported exportToStream(String prefix, OutputStream target) throws IOException {
-        exportPath = exportPath(prefix);
-        var unused = toStream(target);
+        stream(export(prefix), target);
         return exported;
+    }
+
+    private static Download backup() {
+        return new Download(
+                "/api/v1/backup", "backup", target -> target, body -> body.copy(OutputStream.nullOutputStream()));
+    }
+
+    private Download export(String prefix) {
+        // A node of release 1.6 exports UTF-8.
+        return new Download(exportPath(prefix), "export", AsciiJsonOutput::new, body -> {
+            ExportEnds ends = new ExportEnds();
+            body.copy(ends);
+            exported = new Exported(ends.keys(), ends.requireComplete());
+        });
     }
 
     private static String exportPath(String prefix) {
@@ -94,30 +114,42 @@ public final class BackupClient {
                 + URLEncoder.encode(prefix, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    private String noun() {
-        return exportPath == null ? "backup" : "export";
+    private void save(Download what, Path file, CopyOption... options) throws IOException {
+        // Each node that is tried starts from the beginning.
+        AtomicFile.write(
+                file,
+                (channel, temporary) -> download(
+                        what,
+                        (source, totalBytes) ->
+                                copy(what, source, totalBytes, Channels.newOutputStream(channel.truncate(0)))),
+                options);
     }
 
-    private void send(BufferedSource source, long totalBytes, OutputStream target) throws IOException {
+    private void stream(Download what, OutputStream target) throws IOException {
+        download(what, (source, totalBytes) -> send(what, source, totalBytes, target));
+        target.flush();
+    }
+
+    private void send(Download what, BufferedSource source, long totalBytes, OutputStream target) throws IOException {
         try {
-            copy(source, totalBytes, target);
+            copy(what, source, totalBytes, target);
         } catch (IOException broken) {
             if (bytes == 0) {
                 throw broken;
             }
             throw new Unavailable(
-                    "the " + noun() + " stopped after " + bytes + " bytes: " + broken.getMessage()
+                    "the " + what.noun + " stopped after " + bytes + " bytes: " + broken.getMessage()
                             + "; discard what was written",
                     "unreachable",
-                    "run the " + noun() + " again");
+                    "run the " + what.noun + " again");
         }
     }
 
     /** Tries one node after the other, until one has sent the whole backup. */
-    private void download(StreamingCall.Sink sink) throws IOException {
-        String path = exportPath == null ? "/api/v1/backup" : exportPath;
+    private void download(Download what, StreamingCall.Sink sink) throws IOException {
+        String path = what.path;
         var attempts = new TransferAttempts(
-                cluster, RetryPolicy.DOWNLOAD, path, "no node could send the " + noun() + "; nothing was saved");
+                cluster, RetryPolicy.DOWNLOAD, path, "no node could send the " + what.noun + "; nothing was saved");
         while (true) {
             URI node = attempts.next();
             try {
@@ -135,31 +167,26 @@ public final class BackupClient {
         }
     }
 
-    private void copy(BufferedSource source, long totalBytes, OutputStream target) throws IOException {
+    private void copy(Download what, BufferedSource source, long totalBytes, OutputStream target) throws IOException {
         HashingSource hashed = HashingSource.sha256(source);
         Buffer part = new Buffer();
-        ExportEnds ends = new ExportEnds();
-        // A node of release 1.6 exports UTF-8.
-        OutputStream out = exportPath == null ? target : new AsciiJsonOutput(target);
-        for (bytes = 0; hashed.read(part, PART_BYTES) >= 0; ) {
-            bytes += part.size();
-            progress.report("receiving the " + noun(), bytes, totalBytes);
-            if (exportPath != null) {
-                part.copyTo(ends);
+        OutputStream out = what.filter.apply(target);
+        what.check.run(observer -> {
+            for (bytes = 0; hashed.read(part, PART_BYTES) >= 0; ) {
+                bytes += part.size();
+                progress.report("receiving the " + what.noun, bytes, totalBytes);
+                part.copyTo(observer);
+                try {
+                    part.writeTo(out);
+                } catch (IOException unwritten) {
+                    throw new UncheckedIOException(unwritten);
+                }
             }
-            try {
-                part.writeTo(out);
-            } catch (IOException unwritten) {
-                throw new UncheckedIOException(unwritten);
+            if (bytes < totalBytes) {
+                // The size in a late response is unknown to proxies, and to the HTTP client.
+                throw new EOFException("the response has ended after " + bytes + " of " + totalBytes + " bytes");
             }
-        }
-        if (bytes < totalBytes) {
-            // The size in a late response is unknown to proxies, and to the HTTP client.
-            throw new EOFException("the response has ended after " + bytes + " of " + totalBytes + " bytes");
-        }
-        if (exportPath != null) {
-            exported = new Exported(ends.keys(), ends.requireComplete());
-        }
+        });
         sha256 = hashed.hash().hex();
     }
 
