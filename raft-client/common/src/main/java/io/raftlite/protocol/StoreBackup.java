@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -77,7 +78,8 @@ public final class StoreBackup {
     /** Returns whether a verified file is the backup of a store, and not of another state machine. */
     public static boolean isOfStore(Path file) throws IOException {
         try (DataInputStream in = new DataInputStream(BackupFormat.content(file))) {
-            return Arrays.equals(in.readNBytes(Integer.BYTES), "RLKV".getBytes(StandardCharsets.US_ASCII));
+            byte[] start = in.readNBytes(Integer.BYTES);
+            return start.length == Integer.BYTES && ByteBuffer.wrap(start).getInt() == MAGIC;
         }
     }
 
@@ -138,12 +140,22 @@ public final class StoreBackup {
         return new ExportWriter.Item(key, value, OptionalLong.empty(), false);
     }
 
+    /** Reads the magic bytes and the format, and returns whether they are those of a store that this program can read. */
+    public static boolean readMagic(InputStream content) throws IOException {
+        ByteBuffer start = ByteBuffer.wrap(content.readNBytes(Integer.BYTES + 1));
+        return start.remaining() > Integer.BYTES && start.getInt() == MAGIC && isKnown(start.get());
+    }
+
+    private static boolean isKnown(int format) {
+        return format == TEXT_FORMAT || format == BINARY_FORMAT;
+    }
+
     public static Header readHeader(DataInputStream in) throws IOException {
         if (in.readInt() != MAGIC) {
             throw new IOException("this is not the state of a key-value store");
         }
         int format = in.readUnsignedByte();
-        if (format != TEXT_FORMAT && format != BINARY_FORMAT) {
+        if (!isKnown(format)) {
             throw new IOException("the store has the format " + format + ", this program supports only " + TEXT_FORMAT
                     + " and " + BINARY_FORMAT + ": it was written by a newer version");
         }

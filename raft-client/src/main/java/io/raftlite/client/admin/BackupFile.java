@@ -4,10 +4,10 @@ import io.raftlite.client.text.DisplayText;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.protocol.BackupOrigin;
+import io.raftlite.protocol.StoreBackup;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -23,11 +23,6 @@ import okio.Okio;
  * @param keys the number of keys, if it is the backup of a store
  */
 public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
-    /** The magic bytes of a key-value store's content, and its format. A u64 with the number of keys follows. */
-    private static final String STORE = "RLKV\1";
-
-    private static final String STORE_WITH_BINARY = "RLKV\2";
-
     /**
      * Reads the whole file.
      *
@@ -58,7 +53,7 @@ public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> key
         HashingSink hash = HashingSink.sha256(Okio.blackhole());
         try (BufferedSource content = Okio.buffer(Okio.source(BackupFormat.content(file)));
                 BufferedSink out = Okio.buffer(hash)) {
-            content.skip(STORE.length());
+            var unused = StoreBackup.readMagic(content.inputStream());
             for (long keys = content.readLong(); keys > 0; keys--) {
                 for (int keyOrValue = 0; keyOrValue < 2; keyOrValue++) {
                     int length = content.readInt();
@@ -88,8 +83,7 @@ public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> key
 
     private static Optional<Long> keys(Path file) throws IOException {
         try (DataInputStream content = new DataInputStream(BackupFormat.content(file))) {
-            String magic = new String(content.readNBytes(STORE.length()), StandardCharsets.US_ASCII);
-            boolean isStore = magic.equals(STORE) || magic.equals(STORE_WITH_BINARY);
+            boolean isStore = StoreBackup.readMagic(content);
             return isStore && content.available() > 0 ? Optional.of(content.readLong()) : Optional.empty();
         }
     }
