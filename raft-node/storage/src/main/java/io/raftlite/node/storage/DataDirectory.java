@@ -414,9 +414,12 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Replaces a small file atomically; its name is durable after the next fsync of the directory. */
     static void replace(Disk disk, String temporary, String name, String content) throws IOException {
-        byte[] text = content.getBytes(StandardCharsets.UTF_8);
-        try (Disk.File file = disk.reserve(temporary, text.length)) {
-            file.write(0, ByteBuffer.wrap(text));
+        replace(disk, temporary, name, ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    static void replace(Disk disk, String temporary, String name, ByteBuffer content) throws IOException {
+        try (Disk.File file = disk.reserve(temporary, content.remaining())) {
+            file.write(0, content);
             file.fsync();
         }
         disk.rename(temporary, name);

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /** The files with the proof that a directory is {@link Outdated}, and with its {@link KnownRecovery}. They are apart from identity and log, so earlier releases ignore them. */
 final class OutdatedFile {
@@ -84,8 +83,7 @@ final class OutdatedFile {
     }
 
     private static String checksum(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return Long.toHexString(crc.getValue());
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
+        return Integer.toHexString(WalFormat.crc(bytes, 0, bytes.limit()));
     }
 }

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +71,7 @@ public final class ProgramFiles implements ProgramStore {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.sizeBytes()));
             file.read(0, bytes.duplicate());
             int end = bytes.limit() - Integer.BYTES;
-            if (end > 0 && bytes.get(0) == FORMAT && bytes.getInt(end) == checksum(bytes.array(), end)) {
+            if (end > 0 && bytes.get(0) == FORMAT && bytes.getInt(end) == WalFormat.crc(bytes, 0, end)) {
                 return Optional.of(
                         decoder.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.array(), 1, end - 1))));
             }
@@ -85,11 +84,7 @@ public final class ProgramFiles implements ProgramStore {
 
     @Override
     public void store(ProgramRecord program) throws IOException {
-        try (Disk.File file = disk.create(TEMPORARY)) {
-            file.write(0, encode(program::writeTo));
-            file.fsync();
-        }
-        disk.rename(TEMPORARY, PROGRAM);
+        DataDirectory.replace(disk, TEMPORARY, PROGRAM, encode(program::writeTo));
         if (!disk.list().contains(LAST_RUN)) {
             disk.create(LAST_RUN).close();
         }
@@ -114,13 +109,7 @@ public final class ProgramFiles implements ProgramStore {
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeByte(FORMAT);
         encoder.writeTo(out);
-        out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+        out.writeInt(WalFormat.crc(ByteBuffer.wrap(bytes.toByteArray()), 0, bytes.size()));
         return ByteBuffer.wrap(bytes.toByteArray());
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }
