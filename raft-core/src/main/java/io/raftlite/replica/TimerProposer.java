@@ -84,7 +84,7 @@ final class TimerProposer {
             retryMillis = 0;
         }
         if (last.index() >= appendedIndex) {
-            int needed = next.isPresent() && versions.checksCommands() ? missingVersion(next.get()) : 0;
+            int needed = next.isPresent() ? awaitedVersion(next.get()) : 0;
             if (needed != neededVersion) {
                 neededVersion = needed;
             }
@@ -97,15 +97,23 @@ final class TimerProposer {
         }
     }
 
-    private int missingVersion(ScheduledCommand<ByteBuffer> next) {
+    private int awaitedVersion(ScheduledCommand<ByteBuffer> next) {
         try {
-            int version = machine.versionNeededBy(next.command().asReadOnlyBuffer());
-            return versions.isInForce(version) ? 0 : version;
+            return missingVersion(next);
         } catch (RuntimeException | Error invalid) {
             // The proposal of the command reports that.
             Applier.throwIfFatal(invalid);
             return 0;
         }
+    }
+
+    /** Returns the version that a timer needs, or 0 if it is in force. Throws what the machine throws. */
+    private int missingVersion(ScheduledCommand<ByteBuffer> next) {
+        if (!versions.checksCommands()) {
+            return 0;
+        }
+        int version = machine.versionNeededBy(next.command().asReadOnlyBuffer());
+        return versions.isInForce(version) ? 0 : version;
     }
 
     /** Returns the version for which the timer waits; 0 if it does not. Thread-safe. */
@@ -167,8 +175,7 @@ final class TimerProposer {
         }
         try {
             machine.validate(due.command().asReadOnlyBuffer());
-            if (versions.checksCommands()
-                    && !versions.isInForce(machine.versionNeededBy(due.command().asReadOnlyBuffer()))) {
+            if (missingVersion(due) != 0) {
                 return;
             }
         } catch (RuntimeException | Error refusal) {
