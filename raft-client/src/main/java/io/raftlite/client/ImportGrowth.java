@@ -14,9 +14,6 @@ final class ImportGrowth {
 
     private static final int FILTER_HASHES = 4;
 
-    /** The headers of a key's array, without padding. */
-    private static final int ITEM_HEAP_BYTES = 36;
-
     private static final int TTL_BYTES = MemoryFootprint.LEASE_BYTES + MemoryFootprint.LEASED_KEY_BYTES;
 
     /** Bytes of {@link MemoryFootprint}, and of real heap. The heap is larger only for long texts beyond ASCII. */
@@ -29,10 +26,9 @@ final class ImportGrowth {
 
         static Size of(String key, Content value, boolean hasTtl) {
             long lease = hasTtl ? TTL_BYTES : 0;
-            long arrayBytes = (long) ITEM_HEAP_BYTES + Content.of(key).bytes().length + value.bytes().length;
             return new Size(
                     lease + MemoryFootprint.ofKey(key) + MemoryFootprint.of(value),
-                    lease + MemoryFootprint.inRegions(arrayBytes));
+                    lease + MemoryFootprint.ofItem(Content.of(key).bytes().length, value.bytes().length));
         }
 
         Size plus(Size other) {

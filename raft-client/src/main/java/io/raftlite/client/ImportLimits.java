@@ -12,6 +12,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.MemoryFootprint;
 import io.raftlite.protocol.StatusResponse;
 import java.util.Comparator;
 import java.util.List;
@@ -22,9 +23,6 @@ import java.util.concurrent.CompletableFuture;
 final class ImportLimits {
     private static final String MEMORY_HINT = "delete keys, import fewer, or give every node a larger heap: java -Xmx";
     private static final int PAGE_KEYS = 1_000;
-
-    /** A store keeps its last tenth for clients with few keys. */
-    private static final int LAST_PART = 10;
 
     private final RaftClient client;
     private final List<String> readable;
@@ -115,7 +113,7 @@ final class ImportLimits {
     }
 
     boolean fitsEasily(Size growth) {
-        return heldBytes + growth.larger() <= limitBytes - limitBytes / LAST_PART;
+        return heldBytes + growth.larger() <= MemoryFootprint.unreservedBytes(limitBytes);
     }
 
     /** Refuses an import that certainly takes the store beyond its limit. Returns a warning if it comes close. */

@@ -13,6 +13,11 @@ public final class MemoryFootprint {
     /** A key in the set of its lease. */
     public static final int LEASED_KEY_BYTES = 48;
 
+    /** The fields before the key in the array that holds a key and its value. */
+    public static final int ITEM_HEADER_BYTES = 20;
+
+    private static final int RESERVED_PART = 10;
+
     private static final int ITEM_BYTES = 168;
 
     private static final int ARRAY_HEADER_BYTES = 16;
@@ -57,13 +62,23 @@ public final class MemoryFootprint {
         return inRegions((long) ARRAY_HEADER_BYTES + array.length);
     }
 
+    /** Returns the heap that the array of a key and its value takes, without padding. */
+    public static long ofItem(int keyBytes, int valueBytes) {
+        return inRegions((long) ARRAY_HEADER_BYTES + ITEM_HEADER_BYTES + keyBytes + valueBytes);
+    }
+
+    /** Returns how much of a store's limit any client may fill. The last tenth is reserved for clients with few keys. */
+    public static long unreservedBytes(long limitBytes) {
+        return limitBytes - limitBytes / RESERVED_PART;
+    }
+
     /** Returns the length of the longest array that takes no more heap than one of this length. */
     public static int paddedLength(int length) {
         return (length + Long.BYTES - 1) & -Long.BYTES;
     }
 
     /** Returns the heap that an object of this size takes. */
-    public static long inRegions(long bytes) {
+    private static long inRegions(long bytes) {
         return bytes <= REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
     }
 

@@ -27,7 +27,7 @@ import java.util.Arrays;
  * <p>An {@link ItemTree} reuses the arrays. So whatever these methods return is a copy.
  */
 final class PackedItem {
-    static final int KEY_AT = 20;
+    static final int KEY_AT = MemoryFootprint.ITEM_HEADER_BYTES;
 
     private static final int FOOTPRINT_AT = 8;
     private static final int VALUE_LENGTH_AT = 12;

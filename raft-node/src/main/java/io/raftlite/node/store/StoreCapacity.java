@@ -2,6 +2,7 @@ package io.raftlite.node.store;
 
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.kv.KeyValueMachine;
+import io.raftlite.protocol.MemoryFootprint;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,9 +23,6 @@ public final class StoreCapacity {
      * A full store accepts writes again when a twentieth is free; otherwise the state would change with every command.
      */
     private static final int GAP = 20;
-
-    /** The last tenth of the capacity is reserved for clients with few keys. */
-    private static final int LAST_PART = 10;
 
     private static final long A_MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -68,7 +66,7 @@ public final class StoreCapacity {
 
     /** Returns whether only the reserve for clients with few keys is free. */
     boolean isNearlyFull() {
-        return heldBytes.get() > limitBytes - limitBytes / LAST_PART;
+        return heldBytes.get() > MemoryFootprint.unreservedBytes(limitBytes);
     }
 
     /** Returns whether a client was refused within the last minute because its keys take half of the memory. */
