@@ -480,7 +480,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Explores further, to the depths that raft-node/docs/internals/exploration.md names: minutes, and a heap of up to 6 GiB. -->
+            <!-- Explores deeper: minutes, and a heap of up to 6 GiB. -->
             <id>exhaustive</id>
             <properties>
                 <tests.tags>!(${tests.special})</tests.tags>

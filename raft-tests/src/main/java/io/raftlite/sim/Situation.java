@@ -110,13 +110,19 @@ public enum Situation {
     OLD_CONFIGURATION_RESTORED("an image of an earlier configuration"),
     /** A disk with proof that it is outdated is asked to vote for a log of its old configuration. */
     OUTDATED_ASKED("an outdated copy asked for its vote"),
-    /** A limit: an old copy that is its own only voter elects itself, before a leader has called it. */
+    /**
+     * A limit: an old copy that is its own only voter elects itself, before a leader has called it. An image from before the
+     * log's first entry may never be noticed.
+     */
     OLD_SOLE_VOTER("excused: an old sole voter before a leader calls"),
     /** A limit: an old copy forms a majority with removed or lagging members, and none of them has seen proof. */
     OLD_MAJORITY("excused: an old majority without proof"),
     /** A limit: a server of a second history halts, because a leader contradicts its committed entries. */
     HALT_BETWEEN_HISTORIES("excused: a halt between two histories"),
-    /** A limit: both histories have used one term, so that a server cannot tell their entries apart. */
+    /**
+     * A limit: both histories have used one term, so that a server cannot tell their entries apart. This excuses no sole voter
+     * whose image has the log's id, unless it has added a voter since.
+     */
     TERM_IN_BOTH_HISTORIES("excused: one term in both histories"),
     /** An old copy leads as the only voter, and a leader with a later configuration calls it. */
     OLD_SOLE_VOTER_CALLED("an old sole voter called by the leader"),

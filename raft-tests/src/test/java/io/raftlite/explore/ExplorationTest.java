@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Explores small clusters without a violation: every build the quickest scopes, {@code -Pfull} all. With {@code
- * -Pexhaustive}, or {@code -Draft.exhaustive=true}, they reach the depths in the documentation, which takes minutes.
+ * -Pexhaustive}, or {@code -Draft.exhaustive=true}, they go deeper, which takes minutes.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class ExplorationTest {

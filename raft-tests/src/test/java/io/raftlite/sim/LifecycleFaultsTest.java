@@ -92,10 +92,12 @@ class LifecycleFaultsTest {
     }
 
     @Test
-    void the_document_lists_every_excuse() {
-        assertThat(Path.of("../raft-node/docs/internals/simulation.md"))
-                .content()
-                .contains(names("| `", LifecycleExcuse.values()));
+    void every_excuse_documents_what_it_excuses() {
+        for (LifecycleExcuse excuse : LifecycleExcuse.values()) {
+            assertThat(Path.of("src/test/java/io/raftlite/sim/LifecycleExcuse.java"))
+                    .content()
+                    .containsPattern("<p>Excused: .+(\\R +\\* .+)*\\R +\\*/\\R +" + excuse + "[,;]");
+        }
     }
 
     private static List<String> names(String prefix, Object[] kinds) {

@@ -10,9 +10,12 @@ enum Excuse {
     FOUNDER_UNREACHABLE,
     /** The same, but the founder has responded that its group is not open yet. */
     FOUNDER_NOT_OPEN,
-    /** A node that is no founder has the log, and has not called a voter lately. */
+    /** A node that is no founder has the log, and has not called a voter lately. With {@link Bootstrap#ALL}, no founder has the log. */
     JOINED_NODE_SILENT,
-    /** A founder wins with first entries, and with the vote of a new disk that no member has warned. */
+    /**
+     * A founder that has only the first entries of a log wins with the vote of a founder that has lost its disk, before a member
+     * has notified that voter of the loss.
+     */
     FIRST_ENTRIES,
     /** A sole founder has begun without a recent call of a member. It halts at the first one while it is the only voter. */
     SOLE_FOUNDER_NOT_CALLED,
