@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the examples in the client's manual. */
 class ClientGuideTest {
     private static final String GUIDE = "raft-node/docs/guide/store.md";
-    private static final String REFERENCE = "raft-node/docs/reference/client.md";
+    private static final String REFERENCE = "raft-node/docs/reference/java-client.md";
 
     @TempDir
     Path directory;
