@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,18 @@ class ManualPomsTest {
                 .filteredOn(pom -> !pom.contains("spring-boot-starter-parent"))
                 .isNotEmpty()
                 .allSatisfy(pom -> assertThat(pom).containsIgnoringWhitespaces(ours.group()));
+    }
+
+    @Test
+    void a_pom_for_spring_boot_pins_the_undertow_of_this_build() throws IOException {
+        Matcher ours = Pattern.compile("<undertow\\.version>([^<]+)").matcher(Files.readString(Path.of("../pom.xml")));
+
+        assertThat(ours.find()).isTrue();
+        assertThat(poms())
+                .filteredOn(pom -> pom.contains("spring-boot-starter-parent"))
+                .isNotEmpty()
+                .allSatisfy(pom -> assertThat(pom)
+                        .containsIgnoringWhitespaces("undertow-core</artifactId><version>" + ours.group(1)));
     }
 
     private static List<String> poms() throws IOException {
