@@ -2,8 +2,14 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.RaftNode;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.replica.StateMachine;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +59,25 @@ class ApplicationGuideTest {
             RunningProcess visitor = programs.run("Visitor");
             visitor.awaitLine("the sum", "added 5, now 9"::equals);
             assertThat(visitor.awaitExit(Duration.ofSeconds(20))).isZero();
+        }
+    }
+
+    @Test
+    void a_client_in_another_process_queries_the_stock() throws Exception {
+        NodeConfig config = NodeConfig.builder(
+                        "stock", "B", Map.of("B", URI.create("http://localhost:" + ports.get(1))))
+                .inMemory()
+                .build();
+        try (URLClassLoader classes = new URLClassLoader(
+                        new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+                RaftNode node = RaftNode.start(config, (StateMachine)
+                        classes.loadClass("Stock").getConstructor().newInstance())) {
+            assertThat(node.ready()).succeedsWithin(RunningProcess.LIMIT);
+
+            try (RunningProcess shopper = programs.run("Shopper")) {
+                shopper.awaitLine("the result of the query", "true"::equals);
+                assertThat(shopper.awaitExit(RunningProcess.LIMIT)).isZero();
+            }
         }
     }
 

@@ -145,10 +145,13 @@ class GuideTest {
     }
 
     private ByteBuffer transfer(Lots lots) {
-        return ByteBuffer.allocate(24)
-                .putLong(lots.between(1, 5))
-                .putLong(lots.between(1, 5))
-                .putLong(lots.between(1, 90))
-                .flip();
+        try {
+            Method transfer =
+                    programs.loadClass("Bank").getDeclaredMethod("transfer", long.class, long.class, long.class);
+            transfer.setAccessible(true);
+            return (ByteBuffer) transfer.invoke(null, lots.between(1, 5), lots.between(1, 5), lots.between(1, 90));
+        } catch (ReflectiveOperationException impossible) {
+            throw new LinkageError("Bank.transfer", impossible);
+        }
     }
 }
