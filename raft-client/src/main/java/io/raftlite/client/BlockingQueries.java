@@ -7,6 +7,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.ConditionWait;
 import io.raftlite.common.SharedPoll;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -74,12 +75,12 @@ final class BlockingQueries {
             ByteBuffer query, Predicate<NodeResponse> condition, Duration timeout) {
         if (query.remaining() > ConditionWait.MAX_QUERY_BYTES) {
             throw new RaftClientException.Refused(
-                    ConditionWait.tooLarge(query.remaining()), "too-large", "send a smaller query");
+                    ConditionWait.tooLarge(query.remaining()), ErrorCodes.TOO_LARGE, "send a smaller query");
         }
         if (!slots.tryAcquire()) {
             throw new RaftClientException.Refused(
                     MAX_WAITING + " queries of this client wait already",
-                    "overloaded",
+                    ErrorCodes.OVERLOADED,
                     "cancel those that are no longer needed");
         }
         ByteBuffer copy =

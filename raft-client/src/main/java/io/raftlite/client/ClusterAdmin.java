@@ -28,10 +28,11 @@ import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ClusterResponse;
 import io.raftlite.protocol.DrainResponse;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.RecordJson;
-import io.raftlite.protocol.StatusResponse;
 import io.raftlite.protocol.TransferResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -244,7 +245,7 @@ public final class ClusterAdmin {
     /** Returns the name and the id of the cluster. */
     public Identity identity() {
         ClusterResponse response =
-                RecordJson.read(ClusterResponse.class, cluster.call(ClientRequest.get(ClusterResponse.PATH)));
+                RecordJson.read(ClusterResponse.class, cluster.call(ClientRequest.get(ApiRoute.CLUSTER.path())));
         return new Identity(response.name(), response.clusterId());
     }
 
@@ -369,7 +370,7 @@ public final class ClusterAdmin {
         id.ifPresent(wanted -> body.addProperty("to", wanted));
         JsonObject json;
         try {
-            json = cluster.call(ClientRequest.post("/api/v1/transfer", body));
+            json = cluster.call(ClientRequest.post(ApiRoute.TRANSFER.path(), body));
         } catch (Refused refused) {
             return status().leader()
                     .filter(leader -> id.equals(Optional.of(leader.id())) || id.equals(Optional.of(leader.name())))
@@ -387,7 +388,7 @@ public final class ClusterAdmin {
                                 response.term())))
                 .orElseThrow(() -> new OutcomeUnknown(
                         "the leader has stepped down, and the new leader is not known yet",
-                        "no-leader",
+                        ErrorCodes.NO_LEADER,
                         Advice.of("check again in a moment: ", Advice.STATUS)));
     }
 
@@ -400,10 +401,10 @@ public final class ClusterAdmin {
     public boolean drain(String id, Duration wait) throws InterruptedException {
         Deadline deadline = Deadline.in(wait);
         URI node = port(id);
-        long leads = leads(node, ClientRequest.put(DrainResponse.PATH, new JsonObject()));
+        long leads = leads(node, ClientRequest.put(ApiRoute.DRAIN.path(), new JsonObject()));
         while (leads > 0 && !deadline.isOver()) {
             Thread.sleep(POLL_MILLIS);
-            leads = leads(node, ClientRequest.get(DrainResponse.PATH));
+            leads = leads(node, ClientRequest.get(ApiRoute.DRAIN.path()));
         }
         return leads == 0;
     }
@@ -414,7 +415,7 @@ public final class ClusterAdmin {
 
     /** Lets a node take leaderships again. */
     public void undrain(String id) {
-        cluster.call(port(id), ClientRequest.delete(DrainResponse.PATH));
+        cluster.call(port(id), ClientRequest.delete(ApiRoute.DRAIN.path()));
     }
 
     /**
@@ -426,7 +427,8 @@ public final class ClusterAdmin {
     public boolean pruneGroup(String name, String node) {
         // Checks the name.
         var unused = Endpoint.requireGroup(name);
-        return Json.isTrue(cluster.call(port(node), ClientRequest.delete("/api/v1/leftovers/" + name)), "deleted");
+        return Json.isTrue(
+                cluster.call(port(node), ClientRequest.delete(ApiRoute.LEFTOVER.prefix() + name)), "deleted");
     }
 
     /**
@@ -478,8 +480,8 @@ public final class ClusterAdmin {
     /** Makes the leader, if known, or else any node save a snapshot and shorten its log, within ten minutes. */
     public Snapshot snapshot() {
         // The timeout covers finding a node that responds. Saving may then take ten minutes.
-        var unused = cluster.call(ClientRequest.get(StatusResponse.PATH));
-        return snapshot(cluster.call(ClientRequest.post(ClientRequest.SNAPSHOT, new JsonObject())));
+        var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS.path()));
+        return snapshot(cluster.call(ClientRequest.post(ApiRoute.SNAPSHOT.path(), new JsonObject())));
     }
 
     /** Makes this node save a snapshot and shorten its log. */
@@ -487,8 +489,8 @@ public final class ClusterAdmin {
         URI node = MemberLists.find(StatusCollector.awaitStatus(cluster).nodes(), id, NodeStatus::id, NodeStatus::name)
                 .map(NodeStatus::url)
                 .orElseThrow(() -> new Refused("there is no node '" + id + "'", "no-such-node", Advice.SEE_STATUS));
-        var unused = cluster.call(node, ClientRequest.get(StatusResponse.PATH));
-        return snapshot(cluster.call(node, ClientRequest.post(ClientRequest.SNAPSHOT, new JsonObject())));
+        var unused = cluster.call(node, ClientRequest.get(ApiRoute.STATUS.path()));
+        return snapshot(cluster.call(node, ClientRequest.post(ApiRoute.SNAPSHOT.path(), new JsonObject())));
     }
 
     private static Snapshot snapshot(JsonObject json) {
@@ -756,7 +758,7 @@ public final class ClusterAdmin {
     private void requireGroups(String instead) {
         // The list waits for a node to respond, and fails if none does.
         if (!hasGroups() && listGroups().all().isEmpty()) {
-            throw new Refused("these nodes have no groups", "no-such-path", "call ClusterAdmin." + instead);
+            throw new Refused("these nodes have no groups", ErrorCodes.NO_SUCH_PATH, "call ClusterAdmin." + instead);
         }
     }
 

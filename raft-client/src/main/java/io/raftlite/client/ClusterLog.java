@@ -7,6 +7,7 @@ import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,8 +19,6 @@ import java.util.TreeMap;
 
 /** The logs of all nodes, merged into one. Not thread-safe. */
 public final class ClusterLog {
-    private static final String PATH = "/api/v1/log";
-
     /**
      * A line of a log.
      *
@@ -51,7 +50,7 @@ public final class ClusterLog {
         List<Line> lines = new ArrayList<>();
         for (Source node : sources()) {
             long last = lastLines.getOrDefault(node.id(), 0L);
-            cluster.callIfSupported(node.url(), ClientRequest.get(PATH + "?after=" + last))
+            cluster.callIfSupported(node.url(), ClientRequest.get(ApiRoute.LOG.path() + "?after=" + last))
                     .ifPresent(log -> {
                         for (JsonElement line : Json.array(log, "lines")) {
                             lines.add(new Line(node.name(), line.getAsString()));
@@ -74,7 +73,7 @@ public final class ClusterLog {
         for (Source node : sources()) {
             String problem = "";
             try {
-                cluster.call(node.url(), ClientRequest.post(PATH, Json.of("level", level)));
+                cluster.call(node.url(), ClientRequest.post(ApiRoute.LOG.path(), Json.of("level", level)));
             } catch (RaftClientException failure) {
                 problem = String.valueOf(failure.getMessage());
             }

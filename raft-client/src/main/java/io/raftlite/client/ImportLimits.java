@@ -11,7 +11,9 @@ import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.MemoryFootprint;
 import io.raftlite.protocol.StatusResponse;
 import java.util.Comparator;
@@ -54,10 +56,10 @@ final class ImportLimits {
 
     private static JsonObject rights(AdminRequests cluster) {
         try {
-            return cluster.call(ClientRequest.get("/api/v1/rights"));
+            return cluster.call(ClientRequest.get(ApiRoute.RIGHTS.path()));
         } catch (Refused refused) {
             // Nodes before release 1.6 lack the route, and a proxy may not pass it.
-            if (refused.code().equals("no-such-path") || refused.code().equals("no-node")) {
+            if (refused.code().equals(ErrorCodes.NO_SUCH_PATH) || refused.code().equals("no-node")) {
                 return new JsonObject();
             }
             throw refused;
@@ -97,7 +99,7 @@ final class ImportLimits {
         if (writable.stream().noneMatch(key::startsWith)) {
             throw new Refused(
                     "the token may not write the key '" + ImportTally.shortened(key) + "'; nothing was done",
-                    "forbidden",
+                    ErrorCodes.FORBIDDEN,
                     writable.isEmpty()
                             ? "use a token with the role write"
                             : "use another token, or import only keys that begin with '"
@@ -108,7 +110,7 @@ final class ImportLimits {
     /** A full store refuses every set, also of a smaller value. */
     void requireNotFull() {
         if (isFull) {
-            throw new Refused("the store's memory is full; nothing was done", "memory-full", MEMORY_HINT);
+            throw new Refused("the store's memory is full; nothing was done", ErrorCodes.MEMORY_FULL, MEMORY_HINT);
         }
     }
 
@@ -124,7 +126,7 @@ final class ImportLimits {
             throw new Refused(
                     "the keys do not fit: they need about "
                             + DisplayText.size(growth.least().larger()) + " more memory" + free + "; nothing was done",
-                    "memory-full",
+                    ErrorCodes.MEMORY_FULL,
                     MEMORY_HINT);
         }
         return fitsEasily(growth.most())

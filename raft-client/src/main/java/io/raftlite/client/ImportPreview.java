@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.protocol.ErrorCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +58,7 @@ final class ImportPreview implements ImportRun.Target {
             try {
                 done += compareFirst(rest);
             } catch (RaftClientException.Refused refused) {
-                if (rest.size() == 1 || !refused.code().equals("forbidden")) {
+                if (rest.size() == 1 || !refused.code().equals(ErrorCodes.FORBIDDEN)) {
                     throw refused;
                 }
                 // The token may have two prefixes, and not what they have in common.

@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.protocol.ApiRoute;
 
 /**
  * The keys that a watch covers.
@@ -18,8 +19,8 @@ record KeyRange(boolean isPrefix, String text) {
 
     /** Returns the path to watch it; {@code after} is -1 to begin now. */
     String path(long after) {
-        return "/api/v1/watch?" + (isPrefix ? "prefix=" : "key=") + StoreRequests.encode(text) + "&binary=true"
-                + (after < 0 ? "" : "&from=" + after);
+        return ApiRoute.WATCH.path() + "?" + (isPrefix ? "prefix=" : "key=") + StoreRequests.encode(text)
+                + "&binary=true" + (after < 0 ? "" : "&from=" + after);
     }
 
     /** Returns the request for the keys in this range after another key; a single key is the first of its prefix. */

@@ -7,6 +7,7 @@ import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StoreTransaction;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -33,8 +34,6 @@ import org.slf4j.LoggerFactory;
  * the same time to live share all their requests.
  */
 final class LeaseRenewer {
-    static final String EXPIRED = "lease-expired";
-
     private static final Logger logger = LoggerFactory.getLogger(LeaseRenewer.class);
     private static final Duration MIN_TTL = Duration.ofMillis(StoreTransaction.MIN_TTL_MILLIS);
     private static final Duration MAX_TTL = Duration.ofMillis(StoreTransaction.MAX_TTL_MILLIS);
@@ -225,7 +224,12 @@ final class LeaseRenewer {
             renew(due.subList(i, Math.min(due.size(), i + MAX_TOGETHER)));
         }
         if (!lost.isEmpty()) {
-            lose(lost, new Refused("the lease was not renewed in time", EXPIRED, "see which nodes are up: status()"));
+            lose(
+                    lost,
+                    new Refused(
+                            "the lease was not renewed in time",
+                            ErrorCodes.LEASE_EXPIRED,
+                            "see which nodes are up: status()"));
         }
     }
 
@@ -243,7 +247,7 @@ final class LeaseRenewer {
             logger.debug("leases not renewed count={}", leases.size(), failure);
         }
         RaftClientException reason = failure == null
-                ? new Refused("the cluster has ended the lease", EXPIRED, "open another one")
+                ? new Refused("the cluster has ended the lease", ErrorCodes.LEASE_EXPIRED, "open another one")
                 : ClientFutures.toClientException(failure);
         List<LeaseState> gone = new ArrayList<>();
         Map<Lease, LeaseState> users = new HashMap<>();

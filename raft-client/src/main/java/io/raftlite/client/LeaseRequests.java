@@ -9,6 +9,8 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -25,13 +27,12 @@ final class LeaseRequests {
     /** The second request of a renewal gives each node the TTL divided by this. */
     private static final int ATTEMPT_TIMEOUT_DIVISOR = 6;
 
-    private static final String PATH = "/api/v1/leases";
     private static final Duration MAX_ATTEMPT = Duration.ofMinutes(1);
     private static final Duration MAX_HEDGE_DELAY = Duration.ofSeconds(3);
     private static final Duration END_PAUSE = Duration.ofMillis(500);
 
     /** The codes of a refusal by a proxy, and by the client's own full queue, which a retry skips. */
-    private static final Set<String> TRANSIENT_REFUSALS = Set.of("no-node", "overloaded");
+    private static final Set<String> TRANSIENT_REFUSALS = Set.of("no-node", ErrorCodes.OVERLOADED);
 
     private final ClientContext cluster;
 
@@ -43,7 +44,8 @@ final class LeaseRequests {
     CompletableFuture<NodeResponse> open(List<LeaseState> leases) {
         JsonObject body = leases.size() == 1 ? Json.of("lease", leases.get(0).id()) : ids(leases);
         body.addProperty("ttl", LeaseRenewer.text(leases.get(0).ttl()));
-        return cluster.leader().send(ClientRequest.post(PATH, body).repeatable());
+        return cluster.leader()
+                .send(ClientRequest.post(ApiRoute.LEASES.path(), body).repeatable());
     }
 
     private static JsonObject ids(List<LeaseState> leases) {
@@ -68,7 +70,8 @@ final class LeaseRequests {
             leftNanos = Math.min(leftNanos, lease.leftNanos(begunNanos));
             ttl = Durations.min(ttl, lease.ttl());
         }
-        ClientRequest request = ClientRequest.post(PATH + "/renew", ids(leases)).repeatable();
+        ClientRequest request =
+                ClientRequest.post(ApiRoute.RENEW_LEASES.path(), ids(leases)).repeatable();
         Deadline deadline = Deadline.in(Duration.ofNanos(leftNanos), begunNanos);
         Duration attempt = ttl.dividedBy(ATTEMPT_TIMEOUT_DIVISOR);
         AtomicBoolean hasOutcome = new AtomicBoolean();
@@ -100,7 +103,7 @@ final class LeaseRequests {
             return cluster.leader()
                     .send(StoreRequests.get(key, ReadOptions.LINEARIZABLE), deadline, MAX_ATTEMPT)
                     .handle((response, failure) -> failure != null
-                            && ClientFutures.toClientException(failure).code().equals("not-found"));
+                            && ClientFutures.toClientException(failure).code().equals(ErrorCodes.NOT_FOUND));
         }
         return cluster.leader()
                 .send(StoreRequests.scan(key, "", 1, ""), deadline, MAX_ATTEMPT)
@@ -112,7 +115,7 @@ final class LeaseRequests {
     /** Ends a lease. A refusal that may pass is retried for the client's timeout, because others may wait for its keys. */
     CompletableFuture<?> end(LeaseState lease) {
         CompletableFuture<NodeResponse> ended = new CompletableFuture<>();
-        ClientRequest request = ClientRequest.delete(PATH + "/" + lease.id());
+        ClientRequest request = ClientRequest.delete(ApiRoute.LEASE.prefix() + lease.id());
         retryRefusal(request, cluster.leader().send(request), Deadline.in(cluster.timeout()), ended);
         return ended;
     }

@@ -5,6 +5,8 @@ import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,7 +48,7 @@ final class LockQueues {
             waiting.decrementAndGet();
             throw new Refused(
                     MAX_WAITING + " places of this client are waiting already; nothing was done",
-                    "overloaded",
+                    ErrorCodes.OVERLOADED,
                     "wait for fewer locks at the same time, or use several clients");
         }
         Place place = new Place(cluster, queue, text, lease, Durations.min(atMost, MAX_WAIT));
@@ -58,8 +60,8 @@ final class LockQueues {
     /** Returns the request for the first waiter. Nodes of release 1.0 also return keys that are not waiters. */
     static ClientRequest first(String queue) {
         String name = StoreRequests.encode(StoreRequests.requirePlainKey(queue));
-        return ClientRequest.get("/api/v1/kv?leased=true&binary=true&limit=100&prefix=" + name + "%2F&after=" + name
-                + StoreRequests.encode(BEFORE_ALL));
+        return ClientRequest.get(ApiRoute.KEYS.path() + "?leased=true&binary=true&limit=100&prefix=" + name
+                + "%2F&after=" + name + StoreRequests.encode(BEFORE_ALL));
     }
 
     /** Returns the text of the lock's holder. Other queues may have names that begin like this one. */

@@ -12,6 +12,8 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Timer;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StoreTransaction;
 import java.time.Duration;
 import java.util.UUID;
@@ -62,7 +64,7 @@ public final class Place implements AutoCloseable {
     Place(ClientContext cluster, String queue, String text, Lease lease, Duration atMost) {
         this.cluster = cluster;
         this.queue = queue;
-        this.path = ClientRequest.LOCKS + StoreRequests.encode(queue).replace("%2F", "/");
+        this.path = ApiRoute.LOCK.prefix() + StoreRequests.encode(queue).replace("%2F", "/");
         this.text = text;
         this.lease = lease;
         this.deadline = Deadline.in(atMost);
@@ -181,8 +183,8 @@ public final class Place implements AutoCloseable {
     }
 
     private void failed(RaftClientException reason) {
-        boolean isReplaced = reason.code().equals(KnownIncarnation.REPLACED);
-        if (isReplaced || reason.code().equals(LeaseRenewer.EXPIRED)) {
+        boolean isReplaced = reason.code().equals(ErrorCodes.CLUSTER_REPLACED);
+        if (isReplaced || reason.code().equals(ErrorCodes.LEASE_EXPIRED)) {
             lease.renewNow();
         }
         if (cluster.caller().isClosed()) {
@@ -209,7 +211,7 @@ public final class Place implements AutoCloseable {
     }
 
     private static Refused expired() {
-        return new Refused("the lease of this place is lost", LeaseRenewer.EXPIRED, "take another place");
+        return new Refused("the lease of this place is lost", ErrorCodes.LEASE_EXPIRED, "take another place");
     }
 
     /**
@@ -270,8 +272,8 @@ public final class Place implements AutoCloseable {
 
     /** Returns whether the queue certainly lacks this place after a failed release. A refusal alone does not show that. */
     private boolean isAbsent(RaftClientException reason) {
-        return reason.code().equals(KnownIncarnation.REPLACED)
-                || reason.code().equals(LeaseRenewer.EXPIRED)
+        return reason.code().equals(ErrorCodes.CLUSTER_REPLACED)
+                || reason.code().equals(ErrorCodes.LEASE_EXPIRED)
                 || (isFinal(reason) && possibleEnqueues.get() == 0);
     }
 

@@ -20,6 +20,7 @@ import io.raftlite.common.Durations;
 import io.raftlite.common.Libraries;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.tls.TlsFiles;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -211,7 +212,7 @@ public final class RaftClient implements AutoCloseable {
             return (int) Math.max(1, Json.number(response.json(), "commonVersion"));
         }
         RaftClientException reason = ClientFutures.toClientException(failure);
-        if (!reason.code().equals("no-such-path")) {
+        if (!reason.code().equals(ErrorCodes.NO_SUCH_PATH)) {
             throw reason;
         }
         return 1;

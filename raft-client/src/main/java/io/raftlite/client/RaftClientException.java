@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.text.Advice;
+import io.raftlite.protocol.ErrorCodes;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class RaftClientException extends RuntimeException {
     /** Problems that end by themselves, or that can be fixed while the program runs. */
-    private static final Set<String> TRANSIENT_CODES = Set.of("overloaded", "disk-full", "memory-full", "conflict");
+    private static final Set<String> TRANSIENT_CODES =
+            Set.of(ErrorCodes.OVERLOADED, ErrorCodes.DISK_FULL, ErrorCodes.MEMORY_FULL, ErrorCodes.CONFLICT);
 
     private final String code;
     private final Advice hint;

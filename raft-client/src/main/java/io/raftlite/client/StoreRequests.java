@@ -8,7 +8,9 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.client.text.Keys;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.ErrorCodes;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -69,7 +71,7 @@ final class StoreRequests {
         JsonObject body = Json.of("key", key);
         expected.ifPresent(text -> body.addProperty("expected", text));
         body.addProperty("value", value);
-        return ClientRequest.post(ClientRequest.COMPARE_AND_SET, body)
+        return ClientRequest.post(ApiRoute.COMPARE_AND_SET.path(), body)
                 .keyed(UUID.randomUUID().toString());
     }
 
@@ -90,7 +92,7 @@ final class StoreRequests {
                     "a page has 1 to 1,000 keys, not " + limit,
                     "ask for the next page after the last key: KeyPage.next()");
         }
-        return ClientRequest.get("/api/v1/kv?prefix=" + encode(requireText("prefix", prefix)) + "&after="
+        return ClientRequest.get(ApiRoute.KEYS.path() + "?prefix=" + encode(requireText("prefix", prefix)) + "&after="
                 + encode(requireText("key after which to begin", after)) + "&limit=" + limit + "&binary=true"
                 + parameters);
     }
@@ -139,7 +141,7 @@ final class StoreRequests {
     }
 
     static InvalidCommand invalid(String reason, String hint) {
-        return new InvalidCommand(reason + "; nothing was done", "invalid-command", hint);
+        return new InvalidCommand(reason + "; nothing was done", ErrorCodes.INVALID_COMMAND, hint);
     }
 
     /** Returns the outcome of a command that was done. The results of the store are text. */
@@ -155,7 +157,7 @@ final class StoreRequests {
 
     /** Returns empty if the key has no value; throws any other rejection. */
     static <T> Optional<T> nothing(No no) {
-        if (no.code().equals("not-found")) {
+        if (no.code().equals(ErrorCodes.NOT_FOUND)) {
             return Optional.empty();
         }
         throw no;
@@ -164,7 +166,7 @@ final class StoreRequests {
     /** Throws the failure of a compare-and-set again. A binary value is no error there: it differs from every text. */
     static NodeResponse binaryIsUnequal(Throwable failure) {
         RaftClientException reason = ClientFutures.toClientException(failure);
-        throw reason.code().equals(StoreValues.NOT_TEXT) ? new No("NO", "compare-failed", "") : reason;
+        throw reason.code().equals(ErrorCodes.NOT_TEXT) ? new No("NO", ErrorCodes.COMPARE_FAILED, "") : reason;
     }
 
     static KeyPage page(JsonObject json) {

@@ -4,14 +4,13 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ErrorCodes;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
 /** Reads values, which responses and the public records have as a text, or as base64 if they are binary. */
 final class StoreValues {
-    static final String NOT_TEXT = "not-text";
-
     private StoreValues() {}
 
     static boolean isBinary(JsonObject json) {
@@ -38,7 +37,7 @@ final class StoreValues {
         if (isBinary) {
             throw new Refused(
                     "the value of the key '" + key + "' is binary, not text",
-                    NOT_TEXT,
+                    ErrorCodes.NOT_TEXT,
                     "read it with bytes() or getBytes()");
         }
     }

@@ -9,6 +9,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Condition;
@@ -202,7 +203,7 @@ public final class Transaction {
                 .thenCompose(open -> send(first))
                 .whenComplete((result, failure) -> {
                     if (failure != null
-                            && ClientFutures.toClientException(failure).code().equals(LeaseRenewer.EXPIRED)) {
+                            && ClientFutures.toClientException(failure).code().equals(ErrorCodes.LEASE_EXPIRED)) {
                         used.forEach(Lease::renewNow);
                     }
                 });
@@ -220,7 +221,7 @@ public final class Transaction {
             return transaction;
         } catch (IllegalArgumentException invalid) {
             throw new RaftClientException.InvalidCommand(
-                    String.valueOf(invalid.getMessage()), "malformed", "correct the transaction");
+                    String.valueOf(invalid.getMessage()), ErrorCodes.MALFORMED, "correct the transaction");
         }
     }
 
@@ -245,7 +246,7 @@ public final class Transaction {
     private boolean maySkipSession(Throwable failure) {
         return (isOfPlace || !used.isEmpty())
                 && ClientFutures.toClientException(failure) instanceof RaftClientException.Refused refused
-                && refused.code().equals("overloaded");
+                && refused.code().equals(ErrorCodes.OVERLOADED);
     }
 
     private ClientRequest keyed(StoreTransaction transaction) {

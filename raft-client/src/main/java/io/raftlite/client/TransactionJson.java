@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Condition;
 import io.raftlite.protocol.StoreTransaction.Step;
@@ -13,7 +14,7 @@ import java.util.UUID;
 
 /** A transaction as a request of its own with an idempotency key, for a client without sessions, and for older nodes. */
 final class TransactionJson {
-    private static final String PATH = "/api/v1/txn?binary=true";
+    private static final String PATH = ApiRoute.TRANSACTION.path() + "?binary=true";
 
     private TransactionJson() {}
 

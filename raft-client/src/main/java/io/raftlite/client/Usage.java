@@ -8,6 +8,8 @@ import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +37,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
     /** The waiters of a lock are keys with a lease: its name, a slash, and the token. */
     private static final Pattern WAITER_KEY = Pattern.compile("(.+)/(\\d{20})", Pattern.DOTALL);
 
-    private static final String KEYS = "/api/v1/kv?leased=true&binary=true&limit=1000";
+    private static final String KEYS = ApiRoute.KEYS.path() + "?leased=true&binary=true&limit=1000";
 
     /**
      * The clients of a node.
@@ -90,7 +92,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
         List<Node> nodes = new ArrayList<>();
         ClusterStatus status = StatusCollector.status(cluster);
         for (NodeStatus node : NodeStatuses.reachable(status)) {
-            cluster.callIfSupported(node.url(), ClientRequest.get("/api/v1/clients"))
+            cluster.callIfSupported(node.url(), ClientRequest.get(ApiRoute.CLIENTS.path()))
                     .ifPresent(clients -> nodes.add(node(node.name(), clients)));
         }
         Optional<NodeStatus> witness = NodeStatuses.reachable(status).stream()
@@ -143,7 +145,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
         try {
             return listLocks(fetch);
         } catch (InvalidCommand | Refused noStore) {
-            if (noStore.code().equals("unknown-group") || noStore.code().equals("unauthorized")) {
+            if (noStore.code().equals("unknown-group") || noStore.code().equals(ErrorCodes.UNAUTHORIZED)) {
                 throw noStore;
             }
             return List.of();

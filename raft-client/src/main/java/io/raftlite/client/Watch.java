@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.common.FutureCopies;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -221,7 +222,7 @@ public final class Watch implements AutoCloseable {
             feed.remove(this);
             fail(new Refused(
                     "the listener is so far behind that the changes do not fit into memory",
-                    "history-gone",
+                    ErrorCodes.HISTORY_GONE,
                     "begin again with all keys, and with a faster listener, a longer prefix or a larger heap"));
             return;
         }

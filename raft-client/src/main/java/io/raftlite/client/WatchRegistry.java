@@ -6,6 +6,7 @@ import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.common.Timer;
+import io.raftlite.protocol.ErrorCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +81,7 @@ final class WatchRegistry {
         if (feeds.size() >= MAX_STREAMS) {
             throw new Refused(
                     "this client already watches " + MAX_STREAMS + " keys and prefixes; nothing was done",
-                    "overloaded",
+                    ErrorCodes.OVERLOADED,
                     "watch a prefix instead of many keys: RaftClient.watchPrefix()");
         }
         WatchStream feed = new WatchStream(range, after, cluster, delivery, maxKnownBytes);

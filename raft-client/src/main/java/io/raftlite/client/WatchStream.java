@@ -15,6 +15,7 @@ import io.raftlite.client.http.SseReader;
 import io.raftlite.client.http.SseReader.Event;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -55,7 +56,6 @@ final class WatchStream {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     static final long NOW = -1;
-    private static final String HISTORY_GONE = "history-gone";
 
     /** The memory that {@link #known} needs for a key, without its characters. */
     private static final int ENTRY_BYTES = 120;
@@ -308,7 +308,7 @@ final class WatchStream {
         logger.error("a watch ends: it has missed changes, and has too many keys to compare after={}", position);
         end(new Refused(
                 "the watch has missed changes, and has too many keys to find out which",
-                HISTORY_GONE,
+                ErrorCodes.HISTORY_GONE,
                 "begin again with all keys; with a longer prefix or a larger heap, the watch would have resumed"));
     }
 
@@ -326,21 +326,21 @@ final class WatchStream {
         String code = response.code();
         boolean hasBegun = latest != null;
         boolean canResync = hasBegun || position <= 0;
-        if (code.equals(KnownIncarnation.REPLACED) && !canResync) {
+        if (code.equals(ErrorCodes.CLUSTER_REPLACED) && !canResync) {
             incarnation.markReplaced();
             end(new Refused(
                     "another cluster has replaced the one with this position",
-                    HISTORY_GONE,
+                    ErrorCodes.HISTORY_GONE,
                     "begin with 0, which reports all keys"));
             return;
         }
-        if (code.equals(KnownIncarnation.REPLACED)) {
+        if (code.equals(ErrorCodes.CLUSTER_REPLACED)) {
             logger.warn("the cluster was replaced, reads the keys again after={} node={}", position, node);
             incarnation = new KnownIncarnation();
             resync();
             return;
         }
-        if (code.equals(HISTORY_GONE) && canResync) {
+        if (code.equals(ErrorCodes.HISTORY_GONE) && canResync) {
             logger.debug("history gone, reads the keys again after={}", position);
             resync();
             return;

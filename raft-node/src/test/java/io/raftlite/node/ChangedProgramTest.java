@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.BackupFormat;
-import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Consistency;
@@ -320,7 +320,7 @@ class ChangedProgramTest {
         try (RaftNode node = RaftNode.start(config().build(), hotel)) {
             node.ready().get(1, MINUTES);
             try (InputStream status =
-                    address.resolve(StatusResponse.PATH).toURL().openStream()) {
+                    address.resolve(ApiRoute.STATUS.path()).toURL().openStream()) {
                 return new String(status.readAllBytes(), StandardCharsets.UTF_8);
             }
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ports.FreePorts;
-import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.ApiRoute;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -162,7 +162,7 @@ class FaultyProgramTest {
         try (RaftNode node = RaftNode.start(config().build(), shop)) {
             node.ready().get(1, MINUTES);
             try (InputStream status =
-                    address.resolve(StatusResponse.PATH).toURL().openStream()) {
+                    address.resolve(ApiRoute.STATUS.path()).toURL().openStream()) {
                 return new String(status.readAllBytes(), StandardCharsets.UTF_8);
             }
         }

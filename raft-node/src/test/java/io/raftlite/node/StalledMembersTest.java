@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import io.raftlite.ports.LocalNodes;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 
 /** Which stalls take a node with three groups out of a load balancer. */
 class StalledMembersTest {
-
     private static final List<String> GROUPS = List.of("one", "two", "three");
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -106,7 +106,7 @@ class StalledMembersTest {
     }
 
     private List<StatusResponse.Condition> stalls(String id, String group) throws Exception {
-        String status = get(id, "/groups/" + group + StatusResponse.PATH).body();
+        String status = get(id, "/groups/" + group + ApiRoute.STATUS.path()).body();
         return RecordJson.read(
                         StatusResponse.class, JsonParser.parseString(status).getAsJsonObject())
                 .conditions()

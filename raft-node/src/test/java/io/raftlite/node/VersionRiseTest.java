@@ -11,7 +11,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.ports.LocalNodes;
-import io.raftlite.protocol.VersionsResponse;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
@@ -279,7 +279,7 @@ class VersionRiseTest {
     }
 
     private String versionsAt(String id, String groups) throws IOException {
-        URI uri = hosts.addresses().get(id).resolve(VersionsResponse.PATH + groups);
+        URI uri = hosts.addresses().get(id).resolve(ApiRoute.VERSIONS.prefix() + groups);
         try (InputStream body = uri.toURL().openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -1,6 +1,7 @@
 package io.raftlite.endtoend;
 
 import com.google.gson.JsonParser;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.RecordJson;
@@ -83,12 +84,12 @@ record ClusterProbe(HttpClient http, Optional<String> token) {
     }
 
     private List<StatusResponse> statuses(String node) {
-        return find(node + StatusResponse.PATH, StatusResponse.class)
+        return find(node + ApiRoute.STATUS.path(), StatusResponse.class)
                 .map(List::of)
                 .orElseGet(() -> find(node + GroupsResponse.DETAILS, GroupsResponse.class).stream()
                         .flatMap(response -> response.groups().stream())
                         .flatMap(group ->
-                                find(node + "/groups/" + group.name() + StatusResponse.PATH, StatusResponse.class)
+                                find(node + "/groups/" + group.name() + ApiRoute.STATUS.path(), StatusResponse.class)
                                         .stream())
                         .toList());
     }

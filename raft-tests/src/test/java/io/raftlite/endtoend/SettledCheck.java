@@ -1,5 +1,6 @@
 package io.raftlite.endtoend;
 
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupNode;
 import io.raftlite.protocol.GroupsResponse;
@@ -76,7 +77,7 @@ final class SettledCheck {
     private void check(List<String> running) throws UnsettledException {
         require(!running.isEmpty(), "no leader responds");
         // A node with groups has a status only for each group.
-        if (probe.find(running.get(0) + StatusResponse.PATH, StatusResponse.class)
+        if (probe.find(running.get(0) + ApiRoute.STATUS.path(), StatusResponse.class)
                 .isPresent()) {
             checkGroup("", running, Set.of());
             return;
@@ -90,7 +91,7 @@ final class SettledCheck {
             // A node that has joined may have another id as a member than in this response.
             String firstGroup = "/groups/" + response.groups().get(0).name();
             isStandby.put(
-                    read(node, firstGroup + StatusResponse.PATH, StatusResponse.class)
+                    read(node, firstGroup + ApiRoute.STATUS.path(), StatusResponse.class)
                             .id(),
                     response.details()
                             .filter(GroupsResponse.NodeDetails::standby)
@@ -107,7 +108,7 @@ final class SettledCheck {
             members.put(group.getKey(), checkGroup("/groups/" + group.getKey(), group.getValue(), isStandby.keySet()));
         }
         for (String node : withCatalog) {
-            CatalogResponse catalog = read(node, CatalogResponse.PATH, CatalogResponse.class);
+            CatalogResponse catalog = read(node, ApiRoute.CATALOG.path(), CatalogResponse.class);
             checkCatalog(catalog, isStandby, hosts.keySet());
             checkRemovals(catalog, members);
         }
@@ -122,7 +123,7 @@ final class SettledCheck {
     private List<String> checkGroup(String path, List<String> hosts, Set<String> runningIds) throws UnsettledException {
         Map<String, StatusResponse> statuses = new TreeMap<>();
         for (String node : hosts) {
-            StatusResponse status = read(node, path + StatusResponse.PATH, StatusResponse.class);
+            StatusResponse status = read(node, path + ApiRoute.STATUS.path(), StatusResponse.class);
             statuses.put(status.id(), status);
         }
         StatusResponse leader = statuses.values().stream()

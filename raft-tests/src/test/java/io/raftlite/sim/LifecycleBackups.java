@@ -3,9 +3,9 @@ package io.raftlite.sim;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.NodeId;
-import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.node.http.Problem;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.sim.NumberList.Summary;
@@ -220,8 +220,8 @@ final class LifecycleBackups {
 
     /** Sends a backup of the shipped client, for a group that exists or for a new one. */
     SimHttp.Reply upload(URI node, String path, byte[] backup) {
-        if (path.startsWith(ClientRequest.RESTORE_GROUP)) {
-            String name = path.substring(ClientRequest.RESTORE_GROUP.length(), path.indexOf('?'));
+        if (path.startsWith(ApiRoute.RESTORE_GROUP.prefix())) {
+            String name = path.substring(ApiRoute.RESTORE_GROUP.prefix().length(), path.indexOf('?'));
             return run.operator().client().create(SimSockets.node(node.getHost()), name, path, backup);
         }
         return copyAt(node)

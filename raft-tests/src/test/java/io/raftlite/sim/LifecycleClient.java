@@ -9,7 +9,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.RequestContent;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.node.catalog.Catalog;
-import io.raftlite.node.catalog.CatalogRoutes;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;
 import java.net.URI;
@@ -39,7 +39,7 @@ final class LifecycleClient {
     private static final long TIMEOUT_NANOS = 5 * SECOND;
     private static final int ATTEMPTS = 4;
     private static final Pattern GROUP_CHANGE =
-            Pattern.compile(CatalogRoutes.GROUPS + "/(?<name>\\w+)\\?(index=(?<index>\\d+)|id=(?<id>\\w*))");
+            Pattern.compile(ApiRoute.CATALOG.path() + "/(?<name>\\w+)\\?(index=(?<index>\\d+)|id=(?<id>\\w*))");
     private static final Headers JSON = Headers.of("Content-Type", "application/json");
 
     /** @param name of the group that it creates, moves or deletes; empty for any other request */
@@ -62,8 +62,8 @@ final class LifecycleClient {
     boolean create(String name, byte[] backup) {
         List<String> on =
                 run.checker().nodes().stream().limit(3).map(NodeId::value).toList();
-        String path =
-                ClientRequest.RESTORE_GROUP + name + "?kind=" + LifecycleProgram.KIND + "&on=" + String.join(",", on);
+        String path = ApiRoute.RESTORE_GROUP.prefix() + name + "?kind=" + LifecycleProgram.KIND + "&on="
+                + String.join(",", on);
         return create(NodeId.of(random.oneOf(on)), name, path, backup).isOk();
     }
 
@@ -90,7 +90,7 @@ final class LifecycleClient {
 
     /** Returns the cluster as some node sees it; empty if none responds. */
     Optional<OverviewResponse> overview() {
-        return Optional.of(repeat(new Request("GET", OverviewResponse.PATH, "", "", null), this::anyNode))
+        return Optional.of(repeat(new Request("GET", ApiRoute.OVERVIEW.path(), "", "", null), this::anyNode))
                 .filter(SimHttp.Reply::isOk)
                 .map(reply -> RecordJson.read(OverviewResponse.class, reply.json()));
     }
@@ -112,7 +112,7 @@ final class LifecycleClient {
     }
 
     private boolean change(String method, String name, String body) {
-        String path = CatalogRoutes.GROUPS + "/" + name;
+        String path = ApiRoute.CATALOG.path() + "/" + name;
         Supplier<NodeId> nodes = this::anyNode;
         if (run.hasFaults() && random.happens(run.settings().oldClients())) {
             return repeat(new Request(method, path, body, name, null), nodes).isOk();

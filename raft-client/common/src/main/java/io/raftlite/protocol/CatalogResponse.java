@@ -12,8 +12,6 @@ import java.util.OptionalLong;
  */
 public record CatalogResponse(
         long index, List<GroupNode> nodes, List<Group> groups, List<Leftover> leftovers, List<String> unlisted) {
-    public static final String PATH = "/api/v1/groups";
-
     /**
      * A group.
      *

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public final class DigestComparison {
     /** The path of a request, to which the index is appended. */
-    public static final String PATH = "/api/v1/digest?index=";
+    public static final String PATH = ApiRoute.DIGEST.path() + "?index=";
 
     public static final int ATTEMPTS = 10;
 

@@ -8,6 +8,4 @@ import java.util.List;
  * @param leads the number of groups that it leads
  * @param pinned the groups that it leads, and that other nodes must not take from it
  */
-public record DrainResponse(boolean drained, long leads, boolean takesLeadership, List<String> pinned) {
-    public static final String PATH = "/api/v1/drain";
-}
+public record DrainResponse(boolean drained, long leads, boolean takesLeadership, List<String> pinned) {}

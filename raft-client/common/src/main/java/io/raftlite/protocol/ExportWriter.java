@@ -21,7 +21,6 @@ import java.util.OptionalLong;
  * </pre>
  */
 public final class ExportWriter {
-    public static final String PATH = "/api/v1/export";
     public static final String CONTENT_TYPE = "application/x-ndjson; charset=utf-8";
     public static final int FORMAT = 1;
 

@@ -1,10 +1,10 @@
 package io.raftlite.protocol;
 
-/** How a client reaches a member through another node, which forwards the request. */
+/**
+ * How a client reaches a member through another node, which forwards the request. The member's {@code HOST:PORT} follows
+ * the prefix of {@link ApiRoute#FORWARD}, and then the path at that member.
+ */
 public final class Forwarding {
-    /** The prefix of a forwarded request. The member's {@code HOST:PORT} follows it, and then the path at that member. */
-    public static final String PATH = "/api/v1/forward/";
-
     /** The request header that limits how often a request is forwarded again. */
     public static final String HOPS_HEADER = "Raft-Forward";
 

@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
  * @param rest the path within the group: empty, or from its slash on
  */
 public record GroupPath(String group, String rest) {
-    private static final String PREFIX = "/groups/";
+    /** What stands before the name of a group. */
+    public static final String PREFIX = "/groups/";
+
     private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{1,64}");
 
     /** Splits a path; empty if it names no group. */

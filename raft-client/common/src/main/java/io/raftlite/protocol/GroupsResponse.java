@@ -25,10 +25,8 @@ public record GroupsResponse(
         OptionalLong catalogIndex,
         @Omitted Optional<Map<String, String>> states,
         Optional<NodeDetails> details) {
-    public static final String PATH = "/groups";
-
     /** The request for a list with details. Release 1.2 ignores the parameter. */
-    public static final String DETAILS = PATH + "?details";
+    public static final String DETAILS = ApiRoute.GROUPS_OF_NODE.path() + "?details";
 
     /** Returns the groups of which the node knows that its copy is outdated. What such a copy says about its group does not count. */
     public List<String> outdated() {

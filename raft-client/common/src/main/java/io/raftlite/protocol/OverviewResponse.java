@@ -8,8 +8,6 @@ import java.util.TreeSet;
 
 /** All nodes and all groups of a cluster, combined from what the nodes that respond say about themselves. */
 public record OverviewResponse(List<Node> nodes, List<Group> groups) {
-    public static final String PATH = "/api/v1/overview";
-
     /** The name and the kind of the catalog's own group. */
     public static final String CATALOG = "_catalog";
 

@@ -78,8 +78,6 @@ public record StatusResponse(
         boolean joint,
         Optional<String> transferringTo,
         List<MemberInfo> members) {
-    public static final String PATH = "/api/v1/status";
-
     /** Stands for the status of a node that has sent none. */
     public static final StatusResponse NONE = RecordJson.empty(StatusResponse.class);
 

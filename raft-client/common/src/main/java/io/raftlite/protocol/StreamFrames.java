@@ -17,8 +17,6 @@ import java.util.function.IntFunction;
  * <p>The methods that read a frame throw {@link java.nio.BufferUnderflowException} if it is incomplete.
  */
 public final class StreamFrames {
-    public static final String PATH = "/api/v1/batches";
-
     /** The value of the header {@code Upgrade}, with which a node offers a stream, and a client opens it. */
     public static final String PROTOCOL = "raft-lite-batches";
 

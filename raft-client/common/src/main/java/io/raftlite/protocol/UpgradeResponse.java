@@ -5,6 +5,4 @@ package io.raftlite.protocol;
  *
  * @param inForce at least the version that was asked for
  */
-public record UpgradeResponse(long inForce) {
-    public static final String PATH = "/api/v1/members/upgrade";
-}
+public record UpgradeResponse(long inForce) {}

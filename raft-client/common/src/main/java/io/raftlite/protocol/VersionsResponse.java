@@ -9,9 +9,6 @@ import java.util.Optional;
  * @param groups lacks those for which the node cannot say that yet
  */
 public record VersionsResponse(List<Group> groups) {
-    /** The path of a request, to which the names are appended with commas between them. */
-    public static final String PATH = "/api/v1/versions/";
-
     /**
      * One group at this node.
      *

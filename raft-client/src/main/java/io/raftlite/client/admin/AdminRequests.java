@@ -13,6 +13,8 @@ import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.nio.file.Path;
@@ -101,7 +103,7 @@ public interface AdminRequests extends AutoCloseable {
         } catch (RaftClientException.Unavailable stopped) {
             return Optional.empty();
         } catch (RaftClientException.Refused refusal) {
-            if (refusal.code().equals("no-such-path")) {
+            if (refusal.code().equals(ErrorCodes.NO_SUCH_PATH)) {
                 return Optional.empty();
             }
             throw refusal;
@@ -112,7 +114,7 @@ public interface AdminRequests extends AutoCloseable {
     default void findGroup() {
         if (endpoints().leader().isEmpty()
                 && !Endpoint.groupPath(endpoints().all().get(0)).isEmpty()) {
-            var unused = call(ClientRequest.get("/api/v1/cluster"));
+            var unused = call(ClientRequest.get(ApiRoute.CLUSTER.path()));
         }
     }
 
@@ -123,7 +125,7 @@ public interface AdminRequests extends AutoCloseable {
 
     /** Returns the status of one node; {@link StatusResponse#NONE} if it does not respond. */
     default CompletableFuture<StatusResponse> status(URI node) {
-        return StreamingCall.status(get(node, StatusResponse.PATH, timeout()));
+        return StreamingCall.status(get(node, ApiRoute.STATUS.path(), timeout()));
     }
 
     /** Waits for a result, and throws the {@link RaftClientException} if there is none. */

@@ -9,8 +9,8 @@ import io.raftlite.client.http.RetryPolicy;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.AsciiJsonOutput;
-import io.raftlite.protocol.ExportWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -97,7 +97,7 @@ public final class BackupClient {
 
     private static Download backup() {
         return new Download(
-                "/api/v1/backup", "backup", target -> target, body -> body.copy(OutputStream.nullOutputStream()));
+                ApiRoute.BACKUP.path(), "backup", target -> target, body -> body.copy(OutputStream.nullOutputStream()));
     }
 
     private Download export(String prefix) {
@@ -110,7 +110,7 @@ public final class BackupClient {
     }
 
     private static String exportPath(String prefix) {
-        return ExportWriter.PATH + "?prefix="
+        return ApiRoute.EXPORT.path() + "?prefix="
                 + URLEncoder.encode(prefix, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
@@ -192,7 +192,7 @@ public final class BackupClient {
 
     /** Sends a file to the leader, following redirects of other nodes. */
     public Restored restore(Path file, boolean isForced) throws IOException {
-        JsonObject json = upload(file, "/api/v1/restore" + (isForced ? "?force=true" : ""));
+        JsonObject json = upload(file, ApiRoute.RESTORE.path() + (isForced ? "?force=true" : ""));
         return new Restored(Json.number(json, "index"), Json.optionalNumber(json, "keys"));
     }
 

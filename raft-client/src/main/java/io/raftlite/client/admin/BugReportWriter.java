@@ -16,7 +16,8 @@ import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
 import io.raftlite.common.Timer;
-import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -49,10 +50,10 @@ public final class BugReportWriter {
     private static final String DIAGNOSIS = "node.json";
     private static final int MAX_PAGE_BYTES = 4 << 20;
     private static final Map<String, String> PATHS = new TreeMap<>(Map.of(
-            "node.json", "/api/v1/diagnosis",
-            "members.json", "/api/v1/members",
-            "metrics.txt", "/metrics",
-            "status.json", "/api/v1/status"));
+            "node.json", ApiRoute.DIAGNOSIS.path(),
+            "members.json", ApiRoute.MEMBERS.path(),
+            "metrics.txt", ApiRoute.METRICS.path(),
+            "status.json", ApiRoute.STATUS.path()));
 
     /** @param failure why there is no text; empty if there is one */
     private record Page(String text, String failure) {}
@@ -105,16 +106,17 @@ public final class BugReportWriter {
 
     private NodePages fetchPages(GroupHost node) {
         Map<String, CompletableFuture<Page>> pages = new TreeMap<>();
-        pages.put(DIAGNOSIS, begin(node.anyGroup(), "/api/v1/diagnosis"));
-        pages.put("groups.json", begin(node.port(), GroupsResponse.PATH));
-        pages.put("metrics.txt", begin(node.port(), "/metrics"));
+        pages.put(DIAGNOSIS, begin(node.anyGroup(), ApiRoute.DIAGNOSIS.path()));
+        pages.put("groups.json", begin(node.port(), ApiRoute.GROUPS_OF_NODE.path()));
+        pages.put("metrics.txt", begin(node.port(), ApiRoute.METRICS.path()));
         // One group at a time, because a node may have thousands, and each request takes a thread and a connection.
         Deadline deadline = Deadline.in(cluster.timeout());
         CompletableFuture<Page> status = CompletableFuture.completedFuture(late());
         for (String group : node.groups()) {
             URI url = Endpoint.group(node.port(), group);
             status = status.thenApplyAsync(
-                    previous -> deadline.isOver() ? late() : get(url, "/api/v1/status"), cluster.after(Duration.ZERO));
+                    previous -> deadline.isOver() ? late() : get(url, ApiRoute.STATUS.path()),
+                    cluster.after(Duration.ZERO));
             pages.put("status/" + group + ".json", Timer.OF_CLIENTS.within(cluster.timeout(), status.copy(), late()));
         }
         return new NodePages(node.name(), "", pages);
@@ -136,7 +138,8 @@ public final class BugReportWriter {
         try {
             String failure = cluster.download(
                             node, path, (source, totalBytes) -> read(source, body), ProgressListener.NONE)
-                    .map(no -> no.code().equals("no-such-path") ? "its version is too old for that" : no.reason())
+                    .map(no ->
+                            no.code().equals(ErrorCodes.NO_SUCH_PATH) ? "its version is too old for that" : no.reason())
                     .orElse("");
             return new Page(body.toString(StandardCharsets.UTF_8), failure);
         } catch (HttpFailure failure) {

@@ -10,6 +10,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.DigestResponse;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.RecordJson;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,7 @@ public final class DataComparison {
     private static String reason(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof Refused refusal && refusal.code().equals("no-such-path")
+        return cause instanceof Refused refusal && refusal.code().equals(ErrorCodes.NO_SUCH_PATH)
                 ? "its release is too old for that"
                 : String.valueOf(cause.getMessage());
     }

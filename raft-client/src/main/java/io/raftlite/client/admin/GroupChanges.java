@@ -9,10 +9,11 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.RecordJson;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,7 +29,6 @@ import java.util.function.Supplier;
  * release 1.2 ignore an unknown parameter, but refuse an unknown field or an {@code If-Match}.
  */
 public record GroupChanges(AdminRequests cluster) {
-
     private static final Duration POLL = Duration.ofMillis(200);
 
     public boolean create(String name, String kind, Collection<String> nodes, Duration wait) {
@@ -67,7 +67,7 @@ public record GroupChanges(AdminRequests cluster) {
                 // The node cannot tell this attempt from a late one, because some group was deleted since the read.
                 boolean mayRetry = !(deadline.isOver() && retries.isOver())
                         && !Thread.currentThread().isInterrupted();
-                if (!failure.code().equals("catalog-changed") || !mayRetry) {
+                if (!failure.code().equals(ErrorCodes.CATALOG_CHANGED) || !mayRetry) {
                     throw failure;
                 }
             }
@@ -77,7 +77,7 @@ public record GroupChanges(AdminRequests cluster) {
     public boolean createFromBackup(
             BackupClient transfer, String name, String kind, Collection<String> nodes, Path file, Duration wait)
             throws IOException {
-        String target = ClientRequest.RESTORE_GROUP + Endpoint.requireGroup(name) + "?kind="
+        String target = ApiRoute.RESTORE_GROUP.prefix() + Endpoint.requireGroup(name) + "?kind="
                 + URLEncoder.encode(kind, StandardCharsets.UTF_8)
                 + (nodes.isEmpty() ? "" : "&on=" + URLEncoder.encode(String.join(",", nodes), StandardCharsets.UTF_8));
         try {
@@ -85,10 +85,10 @@ public record GroupChanges(AdminRequests cluster) {
                 return true;
             }
         } catch (Refused refusal) {
-            throw refusal.code().equals("group-required")
+            throw refusal.code().equals(ErrorCodes.GROUP_REQUIRED)
                     ? new Refused(
                             "this node cannot create a group from a backup; nothing was done",
-                            "no-such-path",
+                            ErrorCodes.NO_SUCH_PATH,
                             "upgrade it to release 1.3, or create the group empty and then restore it")
                     : refusal;
         }
@@ -141,7 +141,7 @@ public record GroupChanges(AdminRequests cluster) {
         try {
             return entry(name);
         } catch (Refused refusal) {
-            if (!refusal.code().equals("method-not-allowed")) {
+            if (!refusal.code().equals(ErrorCodes.METHOD_NOT_ALLOWED)) {
                 throw refusal;
             }
             return copy.get().entry(name);
@@ -154,7 +154,7 @@ public record GroupChanges(AdminRequests cluster) {
 
     /** A stale copy does no harm to a create or a move: a node that checks the target refuses them. */
     private CatalogResponse anyCatalog() {
-        return RecordJson.read(CatalogResponse.class, call(ClientRequest.get(CatalogResponse.PATH)));
+        return RecordJson.read(CatalogResponse.class, call(ClientRequest.get(ApiRoute.CATALOG.path())));
     }
 
     /** Asks all nodes, because a delete with a stale id would be done without having deleted anything. */
@@ -167,7 +167,7 @@ public record GroupChanges(AdminRequests cluster) {
     }
 
     private static String path(String name) {
-        return Endpoint.group(URI.create("/api/v1"), name).toString();
+        return ApiRoute.GROUP.prefix() + Endpoint.requireGroup(name);
     }
 
     /** A node waits a while before it responds that the work is not done, so the retries need no pause. */
@@ -185,7 +185,8 @@ public record GroupChanges(AdminRequests cluster) {
             return cluster.call(request);
         } catch (Refused refusal) {
             // A node of release 1.1 asks for a group at every path that it does not know.
-            throw refusal.code().equals("no-such-path") || refusal.code().equals("group-required")
+            throw refusal.code().equals(ErrorCodes.NO_SUCH_PATH)
+                            || refusal.code().equals(ErrorCodes.GROUP_REQUIRED)
                     ? unsupported()
                     : refusal;
         }
@@ -194,7 +195,7 @@ public record GroupChanges(AdminRequests cluster) {
     static Refused unsupported() {
         return new Refused(
                 "these nodes cannot create, move or delete groups at run time",
-                "no-such-path",
+                ErrorCodes.NO_SUCH_PATH,
                 "that needs nodes of release 1.2, started with raft-node --groups or with a kind in RaftGroups.builder");
     }
 }

@@ -11,6 +11,7 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.RecordJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ public final class GroupMover {
         if (!move.voters().isEmpty() && !voters.equals(Set.copyOf(move.voters()))) {
             throw new Refused(
                     "the voters of the group " + move.group() + " have changed since the moves were planned",
-                    "conflict",
+                    ErrorCodes.CONFLICT,
                     "try again with a new plan, when no other command moves groups");
         }
     }
@@ -138,7 +139,8 @@ public final class GroupMover {
             isDone = AdminRequests.await(response.isDone);
         } catch (Refused refusal) {
             // Tenants come and go during a long plan. A group that was deleted needs no move.
-            if (refusal.code().equals("conflict") && !changes.id(move.group()).equals(response.of.groupId)) {
+            if (refusal.code().equals(ErrorCodes.CONFLICT)
+                    && !changes.id(move.group()).equals(response.of.groupId)) {
                 return;
             }
             throw refusal;

@@ -14,13 +14,14 @@ import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.placement.Overview;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.GroupNode;
 import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;
-import io.raftlite.protocol.StatusResponse;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.time.Duration;
@@ -43,7 +44,6 @@ import java.util.stream.Stream;
 
 /** Lists groups, for {@code ClusterAdmin}. */
 public record GroupRequests(AdminRequests cluster) {
-
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(3);
 
     /** Limits node discovery: the first round asks the endpoints, each later one the nodes that responses name. */
@@ -100,7 +100,7 @@ public record GroupRequests(AdminRequests cluster) {
     }
 
     private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named) {
-        return listAtAllNodes(named, GroupsResponse.PATH, USUAL_TIMEOUT);
+        return listAtAllNodes(named, ApiRoute.GROUPS_OF_NODE.path(), USUAL_TIMEOUT);
     }
 
     /** @param named gets the nodes that the responses name */
@@ -131,7 +131,8 @@ public record GroupRequests(AdminRequests cluster) {
     public boolean awaitHasGroups() {
         return askForGroups().orElseGet(() -> {
             try {
-                return cluster.call(ClientRequest.get(GroupsResponse.PATH)).has("groups");
+                return cluster.call(ClientRequest.get(ApiRoute.GROUPS_OF_NODE.path()))
+                        .has("groups");
             } catch (Refused refusal) {
                 return askForGroups().orElseThrow(() -> refusal);
             }
@@ -153,10 +154,10 @@ public record GroupRequests(AdminRequests cluster) {
     /** A token for some groups may not list them, but the node asks it to name one. */
     private CompletableFuture<Optional<Boolean>> askForGroups(URI node) {
         Duration timeout = cluster.surveyTimeout(USUAL_TIMEOUT);
-        return cluster.get(node, GroupsResponse.PATH, timeout)
-                .thenCompose(list -> list.code().equals("forbidden")
-                        ? cluster.get(node, StatusResponse.PATH, timeout)
-                                .thenApply(status -> Optional.of(status.code().equals("group-required")))
+        return cluster.get(node, ApiRoute.GROUPS_OF_NODE.path(), timeout)
+                .thenCompose(list -> list.code().equals(ErrorCodes.FORBIDDEN)
+                        ? cluster.get(node, ApiRoute.STATUS.path(), timeout)
+                                .thenApply(status -> Optional.of(status.code().equals(ErrorCodes.GROUP_REQUIRED)))
                         : CompletableFuture.completedFuture(showsGroups(list)));
     }
 
@@ -200,7 +201,7 @@ public record GroupRequests(AdminRequests cluster) {
             lists.put(list.from(), RecordJson.read(GroupsResponse.class, list.json()));
             return true;
         } catch (Refused refusal) {
-            if (refusal.code().equals("no-such-path")) {
+            if (refusal.code().equals(ErrorCodes.NO_SUCH_PATH)) {
                 return false;
             }
             throw refusal;
@@ -293,8 +294,8 @@ public record GroupRequests(AdminRequests cluster) {
                         .thenComparing(list -> list.catalogIndex().getAsLong())))
                 .map(Map.Entry::getKey);
         newest.ifPresent(cluster.endpoints()::setLeader);
-        return newest.map(
-                node -> RecordJson.read(CatalogResponse.class, cluster.call(ClientRequest.get(CatalogResponse.PATH))));
+        return newest.map(node ->
+                RecordJson.read(CatalogResponse.class, cluster.call(ClientRequest.get(ApiRoute.CATALOG.path()))));
     }
 
     /** Takes the members of each group from the node with the highest term, if possible from its leader. */
@@ -344,17 +345,18 @@ public record GroupRequests(AdminRequests cluster) {
         Set<URI> nodes = new TreeSet<>();
         Set<URI> responding = listAtAllNodes(nodes).keySet();
         if (responding.isEmpty()) {
-            throw new Refused("these nodes have no groups", "no-such-path", "name nodes that run with --groups");
+            throw new Refused(
+                    "these nodes have no groups", ErrorCodes.NO_SUCH_PATH, "name nodes that run with --groups");
         }
         nodes.removeAll(responding);
         nodes.forEach(node -> missed.add(node + " does not respond"));
         int purged = 0;
         for (URI node : responding) {
             try {
-                purged +=
-                        (int) Json.number(cluster.call(node, ClientRequest.delete("/api/v1/trash/" + name)), "purged");
+                purged += (int)
+                        Json.number(cluster.call(node, ClientRequest.delete(ApiRoute.TRASH.prefix() + name)), "purged");
             } catch (Refused refusal) {
-                if (!refusal.code().equals("group-required")) {
+                if (!refusal.code().equals(ErrorCodes.GROUP_REQUIRED)) {
                     throw refusal;
                 }
                 missed.add(node + " cannot purge before release 1.3");
@@ -363,7 +365,7 @@ public record GroupRequests(AdminRequests cluster) {
         if (!missed.isEmpty()) {
             throw new Refused(
                     "copies of " + name + " may remain (" + purged + " were removed): " + String.join("; ", missed),
-                    "conflict",
+                    ErrorCodes.CONFLICT,
                     "repeat it when raft-client doctor finds no problem");
         }
         return purged;

@@ -12,6 +12,7 @@ import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
 import io.raftlite.placement.Overview;
 import io.raftlite.placement.Planner;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.OverviewResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -150,7 +151,8 @@ public final class GroupsRestore {
     public SortedSet<String> restoreAll() throws IOException {
         if (!plan.problems().isEmpty()) {
             RestorePlan.Problem first = plan.problems().get(0);
-            throw new Refused(plan.verdict() + "; nothing was done: " + first.text(), "bad-backup", first.hint());
+            throw new Refused(
+                    plan.verdict() + "; nothing was done: " + first.text(), ErrorCodes.BAD_BACKUP, first.hint());
         }
         return new TreeSet<>(
                 EachGroup.run(plan.choices().keySet(), this::restore).keySet());
@@ -175,7 +177,7 @@ public final class GroupsRestore {
                         Optional.of(new BackupClient(members, ProgressListener.NONE).restore(item.file(), isForced)),
                         names(nodes));
             } catch (Refused refused) {
-                if (!refused.code().equals("not-empty")
+                if (!refused.code().equals(ErrorCodes.NOT_EMPTY)
                         || item.header().keys().isEmpty()
                         || !hasKeysOf(members, item.file())) {
                     throw refused;
@@ -204,7 +206,8 @@ public final class GroupsRestore {
             hasLeader = changes.createFromBackup(
                     upload, group, kind(choice), nodes, choice.item().file(), TRANSFER_TIMEOUT);
         } catch (Refused refused) {
-            if (!refused.code().equals("no-such-path") && !refused.code().equals("unsafe")) {
+            if (!refused.code().equals(ErrorCodes.NO_SUCH_PATH)
+                    && !refused.code().equals(ErrorCodes.UNSAFE)) {
                 throw refused;
             }
             hasBackup = false;
@@ -213,7 +216,7 @@ public final class GroupsRestore {
         if (!hasLeader) {
             throw new RaftClientException.Unavailable(
                     "it was created on " + names(nodes) + ", but has no leader",
-                    "no-leader",
+                    ErrorCodes.NO_LEADER,
                     Advice.of(
                             "start these nodes, and restore again; if it gets no leader, first: ",
                             new Advice("ClusterAdmin.deleteGroup()", "raft-client groups delete " + group)));

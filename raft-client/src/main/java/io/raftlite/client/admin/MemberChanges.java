@@ -16,6 +16,9 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
+import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.LeaderInfo;
 import io.raftlite.protocol.MembersResponse;
 import io.raftlite.protocol.RecordJson;
@@ -36,8 +39,6 @@ import java.util.function.Supplier;
  * @param index refuses all changes unless the configuration still has this index
  */
 public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLong index, ProgressListener transfers) {
-    static final String PATH = "/api/v1/members";
-
     private static final long PAUSE_MILLIS = 200;
 
     /** With less time, the outcome of a change might remain unknown, so the refusal is the better result. */
@@ -45,7 +46,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
 
     /** Asks the leader for the members; without a leader, any node. */
     public Members members() {
-        ClientRequest request = ClientRequest.get(PATH);
+        ClientRequest request = ClientRequest.get(ApiRoute.MEMBERS.path());
         JsonObject json = cluster.call(request);
         Optional<URI> known = RecordJson.read(MembersResponse.class, json)
                 .leader()
@@ -104,7 +105,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
     static Refused replacedByItself(String old) {
         return new Refused(
                 old + " cannot replace itself: the new member has its id or its address; nothing was done",
-                "invalid-change",
+                ErrorCodes.INVALID_CHANGE,
                 Advice.of("to bring it back after its data was lost or damaged: ", MemberAdvice.repair(old)));
     }
 
@@ -116,7 +117,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
             return wanted;
         }
         // In release 1.1, a node that joined a group took an id with the path of that group.
-        boolean hasPaths = members.all().stream().allMatch(member -> member.id().contains("/groups/"));
+        boolean hasPaths = members.all().stream().allMatch(member -> member.id().contains(GroupPath.PREFIX));
         return members.all().stream()
                 .filter(member -> member.url().equals(url))
                 .map(Member::id)
@@ -166,9 +167,9 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
         if (index.isPresent()) {
             // After another change, the index would be wrong.
             change.addProperty("index", index.getAsLong());
-            return send(cluster.ofKnownCluster(ClientRequest.post(PATH, change)), deadline);
+            return send(cluster.ofKnownCluster(ClientRequest.post(ApiRoute.MEMBERS.path(), change)), deadline);
         }
-        return retryOnConflict(() -> send(ClientRequest.post(PATH, change), deadline), deadline);
+        return retryOnConflict(() -> send(ClientRequest.post(ApiRoute.MEMBERS.path(), change), deadline), deadline);
     }
 
     private Members send(ClientRequest change, Deadline deadline) {
@@ -182,7 +183,8 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
             try {
                 return change.get();
             } catch (Refused refusal) {
-                if (!refusal.code().equals("conflict") || deadline.left().toMillis() < NEEDED_MILLIS) {
+                if (!refusal.code().equals(ErrorCodes.CONFLICT)
+                        || deadline.left().toMillis() < NEEDED_MILLIS) {
                     throw refusal;
                 }
                 // The code "conflict" also has permanent causes. It has one if the configuration was committed before
@@ -200,7 +202,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
     /** Returns {@link StatusResponse#NONE} if the request fails. */
     private StatusResponse leaderStatus(Deadline deadline) {
         return AdminRequests.await(
-                StreamingCall.status(cluster.send(ClientRequest.get(StatusResponse.PATH), deadline)));
+                StreamingCall.status(cluster.send(ClientRequest.get(ApiRoute.STATUS.path()), deadline)));
     }
 
     /**
@@ -212,7 +214,8 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
      */
     private final class Replacement {
         /** Refusals to retry: the new member lags, another change is in progress, or the members have changed. */
-        private static final Set<String> TRANSIENT_CODES = Set.of("unsafe", "conflict", "invalid-change", "overloaded");
+        private static final Set<String> TRANSIENT_CODES =
+                Set.of(ErrorCodes.UNSAFE, ErrorCodes.CONFLICT, ErrorCodes.INVALID_CHANGE, ErrorCodes.OVERLOADED);
 
         private final String old;
         private final Duration wait;
@@ -237,7 +240,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
             if (isGone && now.find(id).filter(Member::isVoter).isEmpty()) {
                 throw new Refused(
                         "there is no member " + old + "; nothing was done",
-                        "invalid-change",
+                        ErrorCodes.INVALID_CHANGE,
                         Advice.of("see the members: ", Advice.MEMBERS));
             }
             progress.accept(now.find(id).isPresent() ? now : addOrFind(id, address));
@@ -266,7 +269,9 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
                 Optional<Member> member = now.find(id);
                 if (member.isEmpty()) {
                     throw new Refused(
-                            "the new member " + id + " was removed meanwhile; nothing else was done", "conflict", "");
+                            "the new member " + id + " was removed meanwhile; nothing else was done",
+                            ErrorCodes.CONFLICT,
+                            "");
                 }
                 Members changed = member.get().isVoter() ? now : giveVote(member.get(), now);
                 if (changed.find(id).filter(Member::isVoter).isPresent()) {

@@ -13,6 +13,7 @@ import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.health.GroupHealth;
 import io.raftlite.health.MemberHealth;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.OverviewResponse;
 import java.net.URI;
 import java.time.Duration;
@@ -133,7 +134,7 @@ public final class NodeRemoval {
                 throw new Refused(
                         old + " is the only member of the group " + group.name()
                                 + (left.isEmpty() ? "; nothing was done" : ""),
-                        "invalid-change",
+                        ErrorCodes.INVALID_CHANGE,
                         Advice.of(
                                 "move or delete that group first, or replace the node: ",
                                 new Advice(
@@ -152,10 +153,11 @@ public final class NodeRemoval {
     private RaftClientException cannotMove(MovePlan.Skipped group) {
         String what = "the group " + group.group() + " cannot move away from " + old + ": " + group.reason();
         return group.code().equals("no-quorum")
-                ? new RaftClientException.Unavailable(what, "no-leader", Advice.of("see what to do: ", Advice.EXAMINE))
+                ? new RaftClientException.Unavailable(
+                        what, ErrorCodes.NO_LEADER, Advice.of("see what to do: ", Advice.EXAMINE))
                 : new Refused(
                         what,
-                        "unsafe",
+                        ErrorCodes.UNSAFE,
                         Advice.of(
                                 (group.code().equals("target-full")
                                         ? "free some space or add a node"
@@ -204,7 +206,8 @@ public final class NodeRemoval {
                         .noneMatch(group -> find(group, old).isPresent()
                                 || at(group, address).isPresent())
                 && groups.stream().noneMatch(group -> hasMember(group, old) || hasMember(group, id))) {
-            throw new Refused(old + " is no member of any group; nothing was done", "invalid-change", SEE_MEMBERS);
+            throw new Refused(
+                    old + " is no member of any group; nothing was done", ErrorCodes.INVALID_CHANGE, SEE_MEMBERS);
         }
         if (groups.stream().filter(Group::isCatalog).anyMatch(catalog -> Stream.of(
                         find(catalog, old), at(catalog, address))
@@ -212,7 +215,7 @@ public final class NodeRemoval {
                 .anyMatch(catalog.standbys()::contains))) {
             throw new Refused(
                     "a standby neither replaces a node, nor is replaced; nothing was done",
-                    "invalid-change",
+                    ErrorCodes.INVALID_CHANGE,
                     "for a new standby, remove the old one, and start a node with --join and --standby");
         }
         Optional<Groups.Node> replacement = groups.stream()
@@ -283,7 +286,7 @@ public final class NodeRemoval {
                 .ifPresent(move -> {
                     throw new Refused(
                             "the group " + group.name() + " is moving from " + move.from() + " to " + move.to(),
-                            "conflict",
+                            ErrorCodes.CONFLICT,
                             Advice.of(
                                     "wait for that, or cancel it: ",
                                     new Advice(
@@ -311,7 +314,7 @@ public final class NodeRemoval {
         if (nodes.size() > 1) {
             throw new Refused(
                     old + " names several nodes; nothing was done",
-                    "invalid-change",
+                    ErrorCodes.INVALID_CHANGE,
                     "give the id or the address of one: "
                             + nodes.values().stream()
                                     .map(node -> node.id() + " at " + node.url())
@@ -330,7 +333,7 @@ public final class NodeRemoval {
                 if (round > MAX_ROUNDS) {
                     throw new Refused(
                             "groups keep arriving at " + old,
-                            "conflict",
+                            ErrorCodes.CONFLICT,
                             Advice.of(
                                     "keep new groups away from it, and repeat this command: ",
                                     new Advice(

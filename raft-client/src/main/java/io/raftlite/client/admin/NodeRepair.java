@@ -15,6 +15,8 @@ import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +50,6 @@ import java.util.function.Consumer;
  * outdated copies of other groups to the trash.
  */
 public final class NodeRepair {
-
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
     private static final Set<Next> STEPS = EnumSet.of(Next.TRANSFER, Next.BAR, Next.MOVE_ASIDE, Next.READMIT);
@@ -261,7 +262,7 @@ public final class NodeRepair {
         open.keySet().retainAll(Set.copyOf(open()));
         Map<String, String> codes = RepairSurvey.inBatches(due(open), this::takeStep);
         codes.forEach((group, code) -> {
-            if (state(group).next() == Next.MOVE_ASIDE && code.equals("invalid-change")) {
+            if (state(group).next() == Next.MOVE_ASIDE && code.equals(ErrorCodes.INVALID_CHANGE)) {
                 manual.add(group);
             }
         });
@@ -289,12 +290,12 @@ public final class NodeRepair {
         StatusReport leader = state.leader().orElseThrow();
         URI node = state.member().url();
         if (state.next() == Next.MOVE_ASIDE && Endpoint.groupPath(node).isEmpty()) {
-            return CompletableFuture.completedFuture("invalid-change");
+            return CompletableFuture.completedFuture(ErrorCodes.INVALID_CHANGE);
         }
         CompletableFuture<?> response =
                 switch (state.next()) {
                     case TRANSFER ->
-                        cluster.send(leader.url(), ClientRequest.post("/api/v1/transfer", new JsonObject()));
+                        cluster.send(leader.url(), ClientRequest.post(ApiRoute.TRANSFER.path(), new JsonObject()));
                     case MOVE_ASIDE -> moveAside(Endpoint.withoutGroup(node), Endpoint.groupName(node));
                     default -> cluster.send(leader.url(), change(state, leader));
                 };
@@ -302,7 +303,7 @@ public final class NodeRepair {
     }
 
     private CompletableFuture<?> moveAside(URI port, String group) {
-        return cluster.send(port, ClientRequest.delete("/api/v1/damaged/" + group));
+        return cluster.send(port, ClientRequest.delete(ApiRoute.DAMAGED.prefix() + group));
     }
 
     private CompletableFuture<String> code(String group, CompletableFuture<?> response) {
@@ -315,7 +316,7 @@ public final class NodeRepair {
         change.addProperty("index", leader.response().configurationIndex());
         // The leader hears a member whose files are damaged, and for a moment one that was just wiped.
         change.addProperty("force", true);
-        return ClientRequest.post(MemberChanges.PATH, change);
+        return ClientRequest.post(ApiRoute.MEMBERS.path(), change);
     }
 
     private String failed(String group, Throwable failure) {

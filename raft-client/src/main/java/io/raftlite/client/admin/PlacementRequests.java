@@ -7,6 +7,7 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.placement.Overview;
 import io.raftlite.placement.Plan;
 import io.raftlite.placement.Planner;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.OverviewResponse;
 import java.net.URI;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ public record PlacementRequests(OverviewResponse overview) {
         } catch (IllegalArgumentException impossible) {
             throw new Refused(
                     String.valueOf(impossible.getMessage()),
-                    "invalid-change",
+                    ErrorCodes.INVALID_CHANGE,
                     Advice.of("see which nodes are up: ", Advice.EXAMINE));
         }
     }

@@ -12,6 +12,8 @@ import io.raftlite.client.Recovery;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  * newer member with more data, and a lost founder on an empty disk knows only the other founders. So all endpoints are asked.
  */
 public record RecoveryRequests(AdminRequests cluster) {
-    private static final String UNKNOWN_NODE = "invalid-change";
+    private static final String UNKNOWN_NODE = ErrorCodes.INVALID_CHANGE;
 
     /** Lost endpoints may be silent. A node waits as long for them. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
@@ -103,7 +105,7 @@ public record RecoveryRequests(AdminRequests cluster) {
 
     private CompletableFuture<JsonObject> send(URI node, JsonObject body) {
         // A plan changes nothing, so its outcome is never unknown.
-        return cluster.send(node, ClientRequest.post(ClientRequest.RECOVER, body, body.has("confirm")))
+        return cluster.send(node, ClientRequest.post(ApiRoute.RECOVER.path(), body, body.has("confirm")))
                 .thenApply(NodeResponse::json);
     }
 
@@ -111,10 +113,10 @@ public record RecoveryRequests(AdminRequests cluster) {
         try {
             return recovery(AdminRequests.await(response));
         } catch (Refused refusal) {
-            if (refusal.code().equals("no-such-path") || refusal.code().equals("group-required")) {
+            if (refusal.code().equals(ErrorCodes.NO_SUCH_PATH) || refusal.code().equals(ErrorCodes.GROUP_REQUIRED)) {
                 throw new Refused(
                         "this node cannot plan a recovery: its release is older than 1.3, or the address is that of a group",
-                        "no-such-path",
+                        ErrorCodes.NO_SUCH_PATH,
                         "upgrade the survivors, or stop them and run raft-node recover at each");
             }
             throw refusal;
@@ -127,7 +129,7 @@ public record RecoveryRequests(AdminRequests cluster) {
         Map<URI, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
         all.forEach(node -> probes.put(
                 node,
-                cluster.get(node, "/livez", PROBE_TIMEOUT)
+                cluster.get(node, ApiRoute.LIVENESS.path(), PROBE_TIMEOUT)
                         .handle((response, failure) -> failure == null && response.isSuccess())));
         List<URI> running = all.stream()
                 .filter(node -> AdminRequests.await(requireNonNull(probes.get(node))))

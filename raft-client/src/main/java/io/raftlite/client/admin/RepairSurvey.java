@@ -9,6 +9,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.doctor.RepairState;
 import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.text.Advice;
+import io.raftlite.protocol.ErrorCodes;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +26,6 @@ import java.util.function.Function;
 
 /** Finds the groups of one member, and reads its {@link RepairState} in them. A client without groups, or of one group, has the empty name. */
 final class RepairSurvey {
-
     private final AdminRequests cluster;
     private final String wanted;
 
@@ -84,7 +84,7 @@ final class RepairSurvey {
         if (states.isEmpty()) {
             throw new Refused(
                     "there is no member " + wanted + "; nothing was done",
-                    "invalid-change",
+                    ErrorCodes.INVALID_CHANGE,
                     Advice.of("see the members: ", whole.status().needsGroup() ? Advice.GROUPS : Advice.MEMBERS));
         }
         return states;

@@ -18,8 +18,9 @@ import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.OverviewResponse;
-import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,9 +36,8 @@ import java.util.stream.Stream;
 
 /** Requests the status of all nodes at once, and combines the responses. */
 public final class StatusCollector {
-
     /** A linearizable read, which any node forwards to the leader. Few keys begin with a space, and it needs no value. */
-    private static final String PROBE_READ = "/api/v1/kv?prefix=%20&limit=1&keys=true";
+    private static final String PROBE_READ = ApiRoute.KEYS.path() + "?prefix=%20&limit=1&keys=true";
 
     /** Rounds of discovery: the endpoints, the hosts of the group, its members, and the members that those name. */
     private static final int MAX_ROUNDS = 4;
@@ -72,9 +72,9 @@ public final class StatusCollector {
             return false;
         }
         try {
-            var unused = cluster.call(ClientRequest.get(StatusResponse.PATH));
+            var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS.path()));
         } catch (Refused refusal) {
-            if (!refusal.code().equals("group-required")) {
+            if (!refusal.code().equals(ErrorCodes.GROUP_REQUIRED)) {
                 throw refusal;
             }
         }
@@ -204,7 +204,7 @@ public final class StatusCollector {
      * because a leader without a majority steps down.
      */
     private static boolean provesQuorum(NodeResponse response, StatusReport node) {
-        return response.isFromNode() || (response.code().equals("no-such-path") && !node.isLeader());
+        return response.isFromNode() || (response.code().equals(ErrorCodes.NO_SUCH_PATH) && !node.isLeader());
     }
 
     private CompletableFuture<List<StatusReport>> fetchAll() {
@@ -264,7 +264,7 @@ public final class StatusCollector {
 
     /** Asks a node for its status; the report says if it does not respond. */
     private CompletableFuture<StatusReport> fetchOne(URI endpoint) {
-        return get(endpoint, StatusResponse.PATH).handle((response, failure) -> {
+        return get(endpoint, ApiRoute.STATUS.path()).handle((response, failure) -> {
             if (failure != null) {
                 return StatusReport.unreachable(endpoint, failure);
             }

@@ -9,7 +9,8 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RetryPolicy;
 import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.text.Advice;
-import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -80,10 +81,10 @@ final class TransferAttempts {
 
     void onRefusal(NodeResponse response) {
         Step step = policy.after(response, cluster.endpoints().hasEncrypted(), false);
-        boolean isExport = path.startsWith(ExportWriter.PATH);
+        boolean isExport = path.startsWith(ApiRoute.EXPORT.path());
         if (step == Step.FAIL) {
-            boolean isToken =
-                    response.code().equals("forbidden") || response.code().equals("unauthorized");
+            boolean isToken = response.code().equals(ErrorCodes.FORBIDDEN)
+                    || response.code().equals(ErrorCodes.UNAUTHORIZED);
             throw new Refused(
                     response.reason(),
                     response.code(),
@@ -94,7 +95,7 @@ final class TransferAttempts {
         note(
                 step,
                 response.from(),
-                isExport && response.code().equals("no-such-path")
+                isExport && response.code().equals(ErrorCodes.NO_SUCH_PATH)
                         ? "it runs a release before 1.6, or has no store; a backup of a store can be exported instead"
                         : response.reason());
         if (step == Step.FOLLOW_LEADER) {
@@ -128,7 +129,7 @@ final class TransferAttempts {
         if (step == Step.FAIL_UNKNOWN) {
             throw new OutcomeUnknown(
                     "it is not known whether the backup was restored: " + reasons(),
-                    "outcome-unknown",
+                    ErrorCodes.OUTCOME_UNKNOWN,
                     new Advice("check the keys: RaftClient.scan()", "check the keys: raft-client scan"));
         }
         if (step == Step.ASK_OTHERS) {

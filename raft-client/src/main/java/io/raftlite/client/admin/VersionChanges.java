@@ -6,6 +6,8 @@ import io.raftlite.client.doctor.GroupVersions;
 import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Advice;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.UpgradeResponse;
 import java.util.OptionalInt;
@@ -13,11 +15,10 @@ import java.util.stream.Collectors;
 
 /** Reads and raises the replicated version of one group. */
 public record VersionChanges(AdminRequests cluster) {
-
     /** Asks every member for its versions. */
     public GroupVersions read() {
         // This finds the nodes of a group, and fails if none responds.
-        var unused = cluster.call(ClientRequest.get(MemberChanges.PATH));
+        var unused = cluster.call(ClientRequest.get(ApiRoute.MEMBERS.path()));
         return survey().versions();
     }
 
@@ -42,11 +43,11 @@ public record VersionChanges(AdminRequests cluster) {
         try {
             return (int) RecordJson.read(
                             UpgradeResponse.class,
-                            cluster.call(ClientRequest.post(UpgradeResponse.PATH, body)
+                            cluster.call(ClientRequest.post(ApiRoute.UPGRADE.path(), body)
                                     .repeatable()))
                     .inForce();
         } catch (Refused refusal) {
-            if (!refusal.code().equals("no-such-path")) {
+            if (!refusal.code().equals(ErrorCodes.NO_SUCH_PATH)) {
                 throw refusal;
             }
             String older = before.reports().stream()
@@ -56,7 +57,7 @@ public record VersionChanges(AdminRequests cluster) {
             throw new Refused(
                     "the group cannot rise to version " + to + ": a release without versions runs at "
                             + (older.isEmpty() ? "a member" : older) + "; nothing was done",
-                    "conflict",
+                    ErrorCodes.CONFLICT,
                     Advice.of("upgrade every member first; see what each knows: ", Advice.MEMBERS));
         }
     }

@@ -1,7 +1,7 @@
 package io.raftlite.client.batch;
 
 import io.raftlite.client.http.HttpCaller;
-import io.raftlite.protocol.StreamFrames;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Set;
@@ -64,7 +64,7 @@ final class BatchStreams {
     private void open(HttpCaller caller, URI node) {
         BatchStream opened;
         try {
-            opened = factory.apply(new BatchSocket(caller.upgrade(node, url + StreamFrames.PATH)));
+            opened = factory.apply(new BatchSocket(caller.upgrade(node, url + ApiRoute.BATCH_STREAM.path())));
             all.removeIf(BatchStream::hasEnded);
             all.add(opened);
             latest = opened;

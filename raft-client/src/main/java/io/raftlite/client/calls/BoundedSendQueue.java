@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         if (isFull(size, 1)) {
             throw new Refused(
                     waiting.size() + " requests of this client are waiting already; nothing was done",
-                    "overloaded",
+                    ErrorCodes.OVERLOADED,
                     "wait for results before you send more, or use RaftClient.Builder.waitForRoom()");
         }
         Waiting queued = new Waiting(sender, request, Deadline.in(timeout), new CompletableFuture<>());

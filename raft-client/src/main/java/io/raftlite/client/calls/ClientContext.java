@@ -4,6 +4,7 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
@@ -25,7 +26,7 @@ public record ClientContext(
 
     /** Asks one node for its status, once and with a short timeout, so that a node that is down delays nobody for long. */
     public CompletableFuture<StatusResponse> status(URI node) {
-        return StreamingCall.status(caller.get(node, StatusResponse.PATH, Durations.min(STATUS_TIMEOUT, timeout)));
+        return StreamingCall.status(caller.get(node, ApiRoute.STATUS.path(), Durations.min(STATUS_TIMEOUT, timeout)));
     }
 
     /** Throws an exception if the client is closed. */

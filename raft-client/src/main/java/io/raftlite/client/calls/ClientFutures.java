@@ -4,6 +4,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -120,7 +121,7 @@ public final class ClientFutures {
     private static RaftClientException failed(Throwable bug) {
         RaftClientException failure = new OutcomeUnknown(
                 "the client itself failed, and it is not known whether the request took effect: " + bug,
-                "internal",
+                ErrorCodes.INTERNAL,
                 "read before you try again, and report this error with its stack trace");
         failure.addSuppressed(bug);
         return failure;

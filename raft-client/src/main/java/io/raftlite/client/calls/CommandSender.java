@@ -3,6 +3,7 @@ package io.raftlite.client.calls;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ErrorCodes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +47,7 @@ public final class CommandSender {
         return send(frame).exceptionallyCompose(failure -> {
             RaftClientException reason = ClientFutures.toClientException(failure);
             boolean isOlderNode = reason instanceof RaftClientException.InvalidCommand
-                    && reason.code().equals("malformed");
+                    && reason.code().equals(ErrorCodes.MALFORMED);
             if (isOlderNode || reason.code().equals(LeaderRequest.SESSION_QUOTA)) {
                 fallbackUntilNanos = System.nanoTime() + FALLBACK_NANOS;
             } else if (!reason.code().equals(SessionWriter.OTHER_INCARNATION)) {

@@ -10,6 +10,7 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +111,7 @@ public final class LeaderCaller {
             return;
         }
         // This route costs a node less than its status.
-        var unused = caller.get(node, "/api/v1/cluster", Durations.min(timeout, MAX_LEARNING))
+        var unused = caller.get(node, ApiRoute.CLUSTER.path(), Durations.min(timeout, MAX_LEARNING))
                 .thenAccept(response -> learn(MemberLists.of(response.json())))
                 .whenComplete((done, failure) -> isLearning.set(false));
     }

@@ -20,6 +20,7 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ErrorCodes;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
@@ -51,16 +52,12 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderRequest implements Attempt.Reply {
     private static final Logger logger = LoggerFactory.getLogger(LeaderRequest.class);
-    /** The code for a command whose result the cluster no longer keeps. */
-    static final String SEEN = "already-seen";
 
     /** Only within this package, because a session must not wait for that quota. Programs get {@code overloaded}. */
     static final String SESSION_QUOTA = "session-quota";
 
     private static final int MAX_HOPS = 3;
-    private static final String UNKNOWN = "outcome-unknown";
     private static final String UNKNOWN_GROUP = "unknown-group";
-    private static final String NO_PATH = "no-such-path";
     private static final Advice MEMBERS_HINT =
             Advice.of("see whether it was done before you try again: ", Advice.MEMBERS);
     private static final Advice SLOW_HINT =
@@ -282,7 +279,7 @@ final class LeaderRequest implements Attempt.Reply {
             onNotLeader(response, problem);
             return;
         }
-        if (!unknownReason.isEmpty() && request.isStoreFrame() && problem.code().equals("malformed")) {
+        if (!unknownReason.isEmpty() && request.isStoreFrame() && problem.code().equals(ErrorCodes.MALFORMED)) {
             // An older node cannot say what became of the frame, but a newer one can forward it there.
             note(node, "runs a release before 1.7");
             endpoints.forget(node);
@@ -291,7 +288,7 @@ final class LeaderRequest implements Attempt.Reply {
             return;
         }
         if (step == Step.FAIL) {
-            if (problem.code().equals(KnownIncarnation.REPLACED)) {
+            if (problem.code().equals(ErrorCodes.CLUSTER_REPLACED)) {
                 request.incarnation().ifPresent(KnownIncarnation::markReplaced);
             }
             refuse(finalError(node, problem));
@@ -301,11 +298,11 @@ final class LeaderRequest implements Attempt.Reply {
         lastCode = problem.code();
         lastHint = problem.hint();
         endpoints.onRefusal(problem);
-        if (problem.code().equals("no-leader")) {
+        if (problem.code().equals(ErrorCodes.NO_LEADER)) {
             refreshMembers.accept(node);
         }
         // An overloaded node refuses at once, so that time was spent in this client's queue.
-        if (problem.isNotApplied() && !problem.code().equals("overloaded")) {
+        if (problem.isNotApplied() && !problem.code().equals(ErrorCodes.OVERLOADED)) {
             leaderWaitNanos = Math.max(leaderWaitNanos, System.nanoTime() - begunNanos);
         }
         if (step != Step.RETRY_LATER) {
@@ -346,14 +343,14 @@ final class LeaderRequest implements Attempt.Reply {
             case ANY_MACHINE ->
                 new Refused(
                         reason + "it runs the key-value store",
-                        NO_PATH,
+                        ErrorCodes.NO_SUCH_PATH,
                         "the store takes its own commands only: submit text, not a ByteBuffer");
             case STORE ->
                 new Refused(
                         reason + "it runs another state machine than the key-value store",
-                        NO_PATH,
+                        ErrorCodes.NO_SUCH_PATH,
                         "send the bytes that this state machine takes: RaftClient.submit(ByteBuffer)");
-            case NODE -> new Refused(reason + "it may run an earlier version", NO_PATH, problem.hint());
+            case NODE -> new Refused(reason + "it may run an earlier version", ErrorCodes.NO_SUCH_PATH, problem.hint());
         };
     }
 
@@ -384,8 +381,10 @@ final class LeaderRequest implements Attempt.Reply {
     private void proceed(Step step, String reason, Advice hint) {
         if (step == Step.FAIL_UNKNOWN) {
             // Nodes give the hint for commands even to a change of members, so it is replaced here.
-            result.completeExceptionally(
-                    unknown(reason, UNKNOWN, request.target() == ClientRequest.Target.NODE ? MEMBERS_HINT : hint));
+            result.completeExceptionally(unknown(
+                    reason,
+                    ErrorCodes.OUTCOME_UNKNOWN,
+                    request.target() == ClientRequest.Target.NODE ? MEMBERS_HINT : hint));
             return;
         }
         if (step == Step.RETRY_UNKNOWN && request.isWrite() && unknownReason.isEmpty()) {
@@ -410,16 +409,17 @@ final class LeaderRequest implements Attempt.Reply {
         String code = problem.code();
         String detail = problem.detail();
         return switch (code) {
-            case "not-found", "compare-failed", "not-a-number" -> new No(detail, code, problem.hint());
-            case NO_PATH -> notServed(node, problem);
-            case SEEN -> unknown("the cluster no longer keeps its result", code, problem.hint());
-            case "restored" -> unknown(detail, code, problem.hint());
-            case KnownIncarnation.REPLACED ->
+            case ErrorCodes.NOT_FOUND, ErrorCodes.COMPARE_FAILED, ErrorCodes.NOT_A_NUMBER ->
+                new No(detail, code, problem.hint());
+            case ErrorCodes.NO_SUCH_PATH -> notServed(node, problem);
+            case ErrorCodes.ALREADY_SEEN -> unknown("the cluster no longer keeps its result", code, problem.hint());
+            case ErrorCodes.RESTORED -> unknown(detail, code, problem.hint());
+            case ErrorCodes.CLUSTER_REPLACED ->
                 new Refused(
                         "another cluster has replaced the one that you have read; nothing was done",
                         code,
                         "read again, and decide anew");
-            case "invalid-command", "malformed" -> new InvalidCommand(detail, code, problem.hint());
+            case ErrorCodes.INVALID_COMMAND, ErrorCodes.MALFORMED -> new InvalidCommand(detail, code, problem.hint());
             default -> new Refused(detail, problem.isSessionQuota() ? SESSION_QUOTA : code, problem.hint());
         };
     }
@@ -468,7 +468,7 @@ final class LeaderRequest implements Attempt.Reply {
 
     private void giveUp() {
         result.completeExceptionally(
-                unknownReason.isEmpty() ? notDone() : unknown(unknownReason, UNKNOWN, unknownHint));
+                unknownReason.isEmpty() ? notDone() : unknown(unknownReason, ErrorCodes.OUTCOME_UNKNOWN, unknownHint));
     }
 
     private RaftClientException notDone() {

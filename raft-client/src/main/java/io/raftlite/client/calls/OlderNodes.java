@@ -4,6 +4,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StatusResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,7 @@ public final class OlderNodes {
                 .thenCompose(all -> CompletableFuture.failedFuture(nodes.stream()
                         .map(CompletableFuture::join)
                         .filter(node -> node.isFromNode() && node.versions().isEmpty())
-                        .<RaftClientException>map(node -> refusal(node.name(), "conflict"))
+                        .<RaftClientException>map(node -> refusal(node.name(), ErrorCodes.CONFLICT))
                         .findFirst()
                         .orElse(reason)));
     }

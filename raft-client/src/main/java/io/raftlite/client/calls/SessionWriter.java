@@ -11,6 +11,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.SessionWindow;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,7 @@ final class SessionWriter extends BoundedSendQueue {
      * unless another client uses the session.
      */
     private static final Set<String> EXPIRY_CODES =
-            Set.of("session-expired", LeaderRequest.SEEN, KnownIncarnation.REPLACED);
+            Set.of(ErrorCodes.SESSION_EXPIRED, ErrorCodes.ALREADY_SEEN, ErrorCodes.CLUSTER_REPLACED);
 
     /** The distance between two possible first numbers. */
     static final long FIRST_STEP = 1L << 20;
@@ -161,7 +162,7 @@ final class SessionWriter extends BoundedSendQueue {
         }
         if (reason != null) {
             RaftClientException shown = reason.code().equals(LeaderRequest.SESSION_QUOTA)
-                    ? new Refused(String.valueOf(reason.getMessage()), "overloaded", reason.hint())
+                    ? new Refused(String.valueOf(reason.getMessage()), ErrorCodes.OVERLOADED, reason.hint())
                     : reason;
             // A frame of the store keeps the code, because it has a fallback that needs no session.
             refused.forEach(write ->
@@ -184,8 +185,8 @@ final class SessionWriter extends BoundedSendQueue {
     /** Returns whether a later attempt to open a session may succeed. */
     private static boolean isTransient(RaftClientException reason) {
         return (reason instanceof Unavailable && !reason.code().equals("closed"))
-                || reason.code().equals("overloaded")
-                || reason.code().equals("disk-full");
+                || reason.code().equals(ErrorCodes.OVERLOADED)
+                || reason.code().equals(ErrorCodes.DISK_FULL);
     }
 
     private void begin(Numbered numbered) {

@@ -8,6 +8,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.admin.GroupRequests;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,8 +28,6 @@ import java.util.function.Predicate;
 final class AllGroups {
     /** Groups processed in parallel. It stays below a node's limit of concurrent backups. */
     static final int CONCURRENCY = 4;
-
-    private static final String GROUP_REQUIRED = "group-required";
 
     /** A command for one group; returns the exit code. It runs concurrently with those for other groups. */
     interface GroupAction {
@@ -140,12 +139,12 @@ final class AllGroups {
     /** Fails if the nodes have groups and none is chosen. For commands that would otherwise retry after that error. */
     static void requireSingleGroup(CommandContext context) {
         if (context.admin().hasGroups()) {
-            throw new RaftClientException.Refused("these nodes have groups", GROUP_REQUIRED, "");
+            throw new RaftClientException.Refused("these nodes have groups", ErrorCodes.GROUP_REQUIRED, "");
         }
     }
 
     static boolean isGroupRequired(Exception failure) {
-        return failure instanceof RaftClientException refusal && refusal.code().equals(GROUP_REQUIRED);
+        return failure instanceof RaftClientException refusal && refusal.code().equals(ErrorCodes.GROUP_REQUIRED);
     }
 
     /** Adds a hint with group names to a {@code group-required} error; returns other failures unchanged. */
@@ -165,6 +164,6 @@ final class AllGroups {
             // Keep the default hint: "raft-client groups" reports why the listing fails.
         }
         return new RaftClientException.Refused(
-                "these nodes have groups, so this command needs --group", GROUP_REQUIRED, hint);
+                "these nodes have groups, so this command needs --group", ErrorCodes.GROUP_REQUIRED, hint);
     }
 }

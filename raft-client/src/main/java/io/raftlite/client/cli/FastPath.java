@@ -5,6 +5,7 @@ import com.google.gson.JsonPrimitive;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.client.text.Keys;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -185,8 +186,8 @@ final class FastPath {
                 if (!lookups.endsInTime(node)) {
                     continue;
                 }
-                HttpURLConnection connection =
-                        (HttpURLConnection) node.resolve("/submit").toURL().openConnection(Proxy.NO_PROXY);
+                HttpURLConnection connection = (HttpURLConnection)
+                        node.resolve(ApiRoute.SUBMIT_PATH).toURL().openConnection(Proxy.NO_PROXY);
                 connection.setConnectTimeout(TIMEOUT_MILLIS);
                 connection.setReadTimeout(TIMEOUT_MILLIS);
                 connection.setInstanceFollowRedirects(false);

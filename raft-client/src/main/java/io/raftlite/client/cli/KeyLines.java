@@ -5,6 +5,7 @@ import com.google.gson.JsonPrimitive;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Keys;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ErrorCodes;
 import java.util.Optional;
 
 /**
@@ -46,7 +47,8 @@ record KeyLines(boolean takesBinary) {
     private Content content(String key, byte[] bytes) {
         Content value = Content.of(bytes);
         if (value.isBinary() && !takesBinary) {
-            throw new Refused("the value of the key '" + key + "' is binary, not text", "not-text", "add --binary");
+            throw new Refused(
+                    "the value of the key '" + key + "' is binary, not text", ErrorCodes.NOT_TEXT, "add --binary");
         }
         return value;
     }

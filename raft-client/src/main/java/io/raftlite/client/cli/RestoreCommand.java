@@ -10,6 +10,7 @@ import io.raftlite.client.admin.GroupsRestore;
 import io.raftlite.client.admin.RestorePlan;
 import io.raftlite.client.admin.RestorePlanner;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -179,7 +180,7 @@ final class RestoreCommand extends Subcommand {
             BackupSet.Unreadable bad = plan.badFiles().get(0);
             throw new RaftClientException.Refused(
                     bad.file() + ": " + bad.reason() + "; nothing was done",
-                    "bad-backup",
+                    ErrorCodes.BAD_BACKUP,
                     "add another backup to the command");
         }
         require(plan);

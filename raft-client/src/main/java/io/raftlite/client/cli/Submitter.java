@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -131,7 +132,7 @@ final class Submitter {
             record Refusal(
                     boolean success, String code, @Nullable String result) {}
             context.printJson(new Refusal(false, printNegativeResult.code(), printNegativeResult.getMessage()));
-        } else if (printNegativeResult.code().equals("not-found")) {
+        } else if (printNegativeResult.code().equals(ErrorCodes.NOT_FOUND)) {
             context.printError(printNegativeResult);
         } else {
             context.print(String.valueOf(printNegativeResult.getMessage()));

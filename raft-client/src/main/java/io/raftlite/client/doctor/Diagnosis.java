@@ -6,6 +6,7 @@ import io.raftlite.client.Members.Member;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.health.GroupHealth;
+import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.StatusResponse;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class Diagnosis {
         this.change = new MemberAdvice(groupContext
                 .map(GroupContext::group)
                 .or(() -> nodes.all().stream().findFirst().map(node -> Endpoint.groupPath(node.url())
-                        .replace("/groups/", "")))
+                        .replace(GroupPath.PREFIX, "")))
                 .orElse(""));
         if (!awaitingRestart.isEmpty()) {
             // These nodes look lost or foreign until then, and the advice for that would give up their data.

@@ -5,6 +5,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ErrorCodes;
 import java.net.URI;
 
 /**
@@ -67,15 +68,15 @@ public enum UnreachableReason implements ProblemCode {
     static NodeState statusAfter(URI url, NodeResponse response) {
         boolean namesGroup = !Endpoint.groupPath(response.from()).isEmpty();
         return switch (response.code()) {
-            case "unauthorized" -> UNAUTHORIZED.status(url, "needs a token: " + response.reason());
-            case "forbidden" -> FORBIDDEN.status(url, "denies access: " + response.reason());
+            case ErrorCodes.UNAUTHORIZED -> UNAUTHORIZED.status(url, "needs a token: " + response.reason());
+            case ErrorCodes.FORBIDDEN -> FORBIDDEN.status(url, "denies access: " + response.reason());
             case "not-encrypted" -> TLS_ONLY.status(url, "it accepts only TLS, so its address begins with https://");
-            case "group-required" -> GROUPED.status(url, "there are several groups on this port");
-            case "no-group" ->
+            case ErrorCodes.GROUP_REQUIRED -> GROUPED.status(url, "there are several groups on this port");
+            case ErrorCodes.NO_GROUP ->
                 NOT_OPENED.status(
                         url,
                         "this node has not started the group " + Endpoint.groupName(response.from()) + cause(response));
-            case "no-such-path" ->
+            case ErrorCodes.NO_SUCH_PATH ->
                 namesGroup ? UNGROUPED.status(url, "it has no groups") : STOPPED.status(url, response.reason());
             default -> STOPPED.status(url, response.reason());
         };

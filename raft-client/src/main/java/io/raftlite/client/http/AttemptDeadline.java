@@ -1,6 +1,7 @@
 package io.raftlite.client.http;
 
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
@@ -68,7 +69,7 @@ public final class AttemptDeadline {
     }
 
     private CompletableFuture<NodeResponse> ask(URI address, Deadline deadline) {
-        return caller.get(address, StatusResponse.PATH, deadline.left());
+        return caller.get(address, ApiRoute.STATUS.path(), deadline.left());
     }
 
     /** Returns who else may have the query: a node without the group forwards it, and a load balancer picks any node. */

@@ -4,10 +4,9 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.ConditionWait;
 import io.raftlite.common.Durations;
-import io.raftlite.protocol.CatalogResponse;
-import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ApiRoute.Trait;
 import io.raftlite.protocol.CommandFrames;
-import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.SessionWindow;
 import io.raftlite.protocol.StoreTransaction;
 import java.nio.ByteBuffer;
@@ -34,32 +33,15 @@ public record ClientRequest(
         String idempotencyKey,
         boolean isRepeatable,
         Optional<KnownIncarnation> incarnation) {
-    /** The path of compare-and-set with arbitrary values. */
-    public static final String COMPARE_AND_SET = "/api/v1/compare-and-set";
-
-    /** The path that creates a group from a backup. */
-    public static final String RESTORE_GROUP = "/api/v1/restore/";
-
-    /** The path of lock queues; the first waiter holds the lock. */
-    public static final String LOCKS = "/api/v1/locks/";
-
     /** The parameter for a long poll: how long the node may delay its response. */
     public static final String WAIT = "wait=";
 
-    /** The path of single commands. Unlike {@link #BATCH}, it takes idempotency keys and the options of reads. */
-    private static final String SUBMIT = "/submit";
-
-    private static final String BATCH = "/api/v1/submit-batch";
-    private static final String SESSIONS = "/api/v1/sessions";
-    private static final String KEYS = "/api/v1/kv";
-    private static final String MACHINE = "/api/v1/machine/";
-    private static final String MACHINE_SUBMIT = MACHINE + "submit";
-    private static final String MACHINE_READ = MACHINE + "read";
-
-    /** The path of the digest of a node's state, without the index. */
-    public static final String SNAPSHOT = "/api/v1/snapshot";
-
-    public static final String RECOVER = "/api/v1/recover";
+    private static final String[] OF_ANY_MACHINE = ApiRoute.with(Trait.ANY_MACHINE).stream()
+            .map(route -> route.area() + "/")
+            .distinct()
+            .toArray(String[]::new);
+    private static final String[] OF_STORE =
+            ApiRoute.with(Trait.STORE_COMMAND).stream().map(ApiRoute::prefix).toArray(String[]::new);
 
     /** A node reads its whole state for a digest or a snapshot, which may be a database of many gigabytes. */
     private static final Duration WHOLE_STATE_TIMEOUT = Duration.ofMinutes(10);
@@ -117,24 +99,29 @@ public record ClientRequest(
 
     /** Returns whether this is a query for the state machine of an application, which may take any time. */
     public boolean mayBeSlow() {
-        return !isWrite && pathAndQuery.startsWith(MACHINE_READ);
+        return !isWrite && pathAndQuery.startsWith(ApiRoute.MACHINE_READ.path());
     }
 
     /** Returns the component that serves this request. */
     public Target target() {
-        if (pathAndQuery.startsWith(MACHINE)) {
+        if (startsWithAny(OF_ANY_MACHINE)) {
             return Target.ANY_MACHINE;
         }
-        boolean isStore = pathAndQuery.startsWith(BATCH)
-                || pathAndQuery.startsWith(SUBMIT)
-                || pathAndQuery.startsWith(KEYS)
-                || pathAndQuery.startsWith(COMPARE_AND_SET);
-        return isStore ? Target.STORE : Target.NODE;
+        return startsWithAny(OF_STORE) ? Target.STORE : Target.NODE;
+    }
+
+    private boolean startsWithAny(String[] prefixes) {
+        for (String prefix : prefixes) {
+            if (pathAndQuery.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether the node that is asked serves this request from its own state, whether it leads or not. */
     public boolean isAboutNode() {
-        return pathAndQuery.equals(SNAPSHOT) || pathAndQuery.equals(ClusterResponse.PATH);
+        return pathAndQuery.equals(ApiRoute.SNAPSHOT.path()) || pathAndQuery.equals(ApiRoute.CLUSTER.path());
     }
 
     /** Returns the size of the body in bytes. */
@@ -144,11 +131,12 @@ public record ClientRequest(
 
     /** Opens a session. A repeated request does no harm, because unused sessions expire. */
     public static ClientRequest register() {
-        return new ClientRequest(SESSIONS, Optional.of(RequestContent.of(RequestContent.JSON, "{}")), false);
+        return new ClientRequest(
+                ApiRoute.SESSIONS.path(), Optional.of(RequestContent.of(RequestContent.JSON, "{}")), false);
     }
 
     public boolean opensSession() {
-        return pathAndQuery.equals(SESSIONS);
+        return pathAndQuery.equals(ApiRoute.SESSIONS.path());
     }
 
     /** Returns whether it must not be sent again while its outcome is unknown. */
@@ -158,13 +146,13 @@ public record ClientRequest(
 
     /** Returns the timeout of one attempt, given the time that is left for all of them, and the usual timeout. */
     public Duration attemptTimeout(Duration left, Duration usual) {
-        if (pathAndQuery.startsWith(DigestComparison.PATH)
-                || pathAndQuery.equals(SNAPSHOT)
-                || pathAndQuery.equals(RECOVER)) {
+        if (pathAndQuery.startsWith(ApiRoute.DIGEST.path())
+                || pathAndQuery.equals(ApiRoute.SNAPSHOT.path())
+                || pathAndQuery.equals(ApiRoute.RECOVER.path())) {
             // Another attempt would begin the same work again, beside the first one.
             return left.compareTo(WHOLE_STATE_TIMEOUT) < 0 ? WHOLE_STATE_TIMEOUT : left;
         }
-        if (isWrite && isRepeatable && pathAndQuery.startsWith(CatalogResponse.PATH + "/")) {
+        if (isWrite && isRepeatable && pathAndQuery.startsWith(ApiRoute.GROUP.prefix())) {
             // A follower needs about eight round trips for a change of the catalog. Three attempts still fit.
             Duration longer = Durations.min(left.dividedBy(3), usual.multipliedBy(2));
             return longer.compareTo(usual) > 0 ? longer : Durations.min(left, usual);
@@ -175,14 +163,15 @@ public record ClientRequest(
     /** Creates a command of the store. */
     public static ClientRequest command(String command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8));
-        return new ClientRequest(BATCH, Optional.of(RequestContent.frame(bytes)), !isQuery(command));
+        return new ClientRequest(
+                ApiRoute.SUBMIT_BATCH.path(), Optional.of(RequestContent.frame(bytes)), !isQuery(command));
     }
 
     /** Creates a command of the store that will get an idempotency key, or a query with options. */
     public static ClientRequest command(String command, String parameters) {
         RequestContent body = RequestContent.of(
                 RequestContent.JSON, Json.of("command", command).toString());
-        return new ClientRequest(SUBMIT + parameters, Optional.of(body), !isQuery(command));
+        return new ClientRequest(ApiRoute.SUBMIT.path() + parameters, Optional.of(body), !isQuery(command));
     }
 
     private static boolean isQuery(String command) {
@@ -193,14 +182,17 @@ public record ClientRequest(
 
     /** Creates a command of any bytes for the log of the store. */
     public static ClientRequest data(byte[] command) {
-        return new ClientRequest(BATCH, Optional.of(RequestContent.frame(ByteBuffer.wrap(command))), true);
+        return new ClientRequest(
+                ApiRoute.SUBMIT_BATCH.path(), Optional.of(RequestContent.frame(ByteBuffer.wrap(command))), true);
     }
 
     /** Creates a transaction for a batch. One that only reads needs no session, which a reader's token could not open. */
     public static ClientRequest transaction(StoreTransaction transaction) {
         byte[] frame = CommandFrames.command(CommandFrames.Kind.TRANSACTION, transaction.encoded());
         ClientRequest request = new ClientRequest(
-                BATCH, Optional.of(RequestContent.ofFrame(frame, transaction.isReadingWrite())), true);
+                ApiRoute.SUBMIT_BATCH.path(),
+                Optional.of(RequestContent.ofFrame(frame, transaction.isReadingWrite())),
+                true);
         return transaction.isReadOnly() ? request.repeatable() : request;
     }
 
@@ -208,7 +200,8 @@ public record ClientRequest(
     public static ClientRequest value(String key) {
         byte[] frame =
                 CommandFrames.command(CommandFrames.Kind.KEY, ByteBuffer.wrap(key.getBytes(StandardCharsets.UTF_8)));
-        return new ClientRequest(BATCH, Optional.of(RequestContent.ofFrame(frame, false)), false);
+        return new ClientRequest(
+                ApiRoute.SUBMIT_BATCH.path(), Optional.of(RequestContent.ofFrame(frame, false)), false);
     }
 
     /** Returns whether this is a frame that a node before release 1.7 refuses. */
@@ -218,29 +211,32 @@ public record ClientRequest(
 
     /** Creates a command for any state machine. */
     public static ClientRequest command(ByteBuffer command) {
-        return new ClientRequest(MACHINE_SUBMIT, Optional.of(RequestContent.frame(command)), true);
+        return new ClientRequest(ApiRoute.MACHINE_SUBMIT.path(), Optional.of(RequestContent.frame(command)), true);
     }
 
     /** Creates a command for any state machine that will get an idempotency key. */
     public static ClientRequest single(ByteBuffer command) {
         byte[] copy = new byte[Objects.requireNonNull(command, "bytes").remaining()];
         command.duplicate().get(copy);
-        return new ClientRequest(MACHINE_SUBMIT, Optional.of(new RequestContent(RequestContent.BYTES, copy)), true);
+        return new ClientRequest(
+                ApiRoute.MACHINE_SUBMIT.path(), Optional.of(new RequestContent(RequestContent.BYTES, copy)), true);
     }
 
     /** Creates a query for any state machine; {@code parameters} has its options. */
     public static ClientRequest query(ByteBuffer query, String parameters) {
-        return new ClientRequest(MACHINE_READ + parameters, Optional.of(RequestContent.frame(query)), false);
+        return new ClientRequest(
+                ApiRoute.MACHINE_READ.path() + parameters, Optional.of(RequestContent.frame(query)), false);
     }
 
     /** Creates a query that the node delays until the state has changed after an index. */
     public static ClientRequest blockingQuery(ByteBuffer query, long index, Duration wait) {
-        return new ClientRequest(MACHINE_READ + ConditionWait.parameters(index, wait), single(query).content, false);
+        return new ClientRequest(
+                ApiRoute.MACHINE_READ.path() + ConditionWait.parameters(index, wait), single(query).content, false);
     }
 
     /** Asks for the version of the commands that every member knows. */
     public static ClientRequest commonVersion() {
-        return get(MACHINE + "version");
+        return get(ApiRoute.MACHINE_VERSION.path());
     }
 
     /** Combines requests for the same path, and for one cluster, into a batch. */
@@ -289,12 +285,12 @@ public record ClientRequest(
 
     /** Returns whether this is a long poll, which must not count against the limit of concurrent requests. */
     boolean mayWait() {
-        return pathAndQuery.startsWith(LOCKS) && pathAndQuery.contains(WAIT);
+        return pathAndQuery.startsWith(ApiRoute.LOCK.prefix()) && pathAndQuery.contains(WAIT);
     }
 
     /** Returns whether this request removes a waiter from the queue of a lock. */
     boolean isRelease() {
-        return isWrite && content.isEmpty() && pathAndQuery.startsWith(LOCKS);
+        return isWrite && content.isEmpty() && pathAndQuery.startsWith(ApiRoute.LOCK.prefix());
     }
 
     /** Returns the path with the parameter that makes a follower name the leader instead of forwarding the request. */

@@ -5,9 +5,9 @@ import io.raftlite.common.HttpRetries;
 import io.raftlite.common.HttpUpgrade;
 import io.raftlite.common.LastGoodDns;
 import io.raftlite.common.Timer;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Forwarding;
-import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.StreamFrames;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -278,7 +278,7 @@ public final class HttpCaller implements AutoCloseable {
     /** Asks a port for any response at all, and returns why there is none; blocks. */
     Optional<IOException> probe(URI port) {
         Request request = new Request.Builder()
-                .url(port + "/livez")
+                .url(port + ApiRoute.LIVENESS.path())
                 .tag(Progress.class, new Progress())
                 .build();
         Call call = client.newCall(request);
@@ -545,7 +545,7 @@ public final class HttpCaller implements AutoCloseable {
             return NodeResponse.done(node, result(response, body));
         }
         if (response.code() == NodeResponse.OK
-                && response.request().url().encodedPath().endsWith(GroupsResponse.PATH)) {
+                && response.request().url().encodedPath().endsWith(ApiRoute.GROUPS_OF_NODE.path())) {
             return NodeResponse.ofGroups(node, new String(body, StandardCharsets.UTF_8));
         }
         NodeResponse result =

@@ -13,9 +13,6 @@ import okhttp3.Response;
  * response. It is empty before the first one, and for nodes that do not say it. Thread-safe.
  */
 public final class KnownIncarnation {
-    /** The error code of a request for another incarnation. */
-    public static final String REPLACED = "cluster-replaced";
-
     private static final String HEADER = "X-Raft-Life";
 
     private volatile String disks;

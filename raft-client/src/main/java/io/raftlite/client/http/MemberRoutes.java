@@ -1,6 +1,8 @@
 package io.raftlite.client.http;
 
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.Forwarding;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -27,7 +29,6 @@ import okhttp3.Response;
  * learned gets no request until it has responded to a probe. The clients of all groups share this object. Thread-safe.
  */
 public final class MemberRoutes implements Interceptor {
-
     /** How long a request waits for the first probe of an address before it is forwarded. The probe continues. */
     private static final long PROBE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -190,7 +191,7 @@ public final class MemberRoutes implements Interceptor {
     /** Asks one endpoint after the other to forward a request. Returns nothing if the member has certainly not executed it. */
     private Optional<Response> forward(Chain chain, Destination to) throws IOException {
         String member = to.node.getRawAuthority().replace("[", "%5B").replace("]", "%5D");
-        String path = Forwarding.PATH + member + to.node.getRawPath() + to.pathAndQuery;
+        String path = ApiRoute.FORWARD.prefix() + member + to.node.getRawPath() + to.pathAndQuery;
         boolean isRead = chain.request().method().equals("GET");
         List<URI> working = given.stream()
                 .filter(endpoint -> !failed.contains(endpoint.getRawAuthority()))
@@ -203,7 +204,7 @@ public final class MemberRoutes implements Interceptor {
                         return Optional.of(response);
                     }
                     try (response) {
-                        if (peek(response).code().equals("not-forwarded")) {
+                        if (peek(response).code().equals(ErrorCodes.NOT_FORWARDED)) {
                             break;
                         }
                     }

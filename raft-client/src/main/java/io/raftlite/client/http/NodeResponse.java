@@ -4,8 +4,10 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.CommandFrames.Done;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import java.net.HttpURLConnection;
@@ -18,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The HTTP response of a node, or its response to one command of a batch.
@@ -48,26 +51,10 @@ public record NodeResponse(
     private static final Set<Integer> REFUSALS =
             Set.of(301, 307, 308, 400, 401, 403, 404, 405, 411, 413, 414, 415, 417, 421, 426, 429, 431);
 
-    private static final List<String> NODE_FIELDS = List.of(
-            "success",
-            "items",
-            "members",
-            "leader",
-            "session",
-            "index",
-            "renewed",
-            "deleted",
-            "purged",
-            "drained",
-            "held",
-            "connections",
-            "lines",
-            "level",
-            "groups",
-            "done",
-            "write",
-            "commonVersion",
-            "inForce");
+    private static final List<String> NODE_FIELDS = Stream.of(ApiRoute.values())
+            .flatMap(route -> route.nodeFields().stream())
+            .distinct()
+            .toList();
 
     /** An RFC 9457 problem document. {@code leader} is the address of the leader, if the response has it. */
     public record Problem(
@@ -78,12 +65,14 @@ public record NodeResponse(
 
         /** The quota of sessions has no code of its own, because generated clients would refuse a new one. */
         public boolean isSessionQuota() {
-            return code.equals("overloaded") && !retryable;
+            return code.equals(ErrorCodes.OVERLOADED) && !retryable;
         }
 
         /** Returns whether a code means that the leader is overloaded or full, but still leads. */
         public static boolean isBusy(String code) {
-            return code.equals("overloaded") || code.equals("disk-full") || code.equals("memory-full");
+            return code.equals(ErrorCodes.OVERLOADED)
+                    || code.equals(ErrorCodes.DISK_FULL)
+                    || code.equals(ErrorCodes.MEMORY_FULL);
         }
     }
 
@@ -196,12 +185,14 @@ public record NodeResponse(
 
     /** The node's hint for a binary value names a parameter, which users of this client do not send. */
     private Advice hint() {
-        return Json.string(json, "code").equals("not-text") ? Advice.BYTES : Advice.of(Json.string(json, "hint"));
+        return Json.string(json, "code").equals(ErrorCodes.NOT_TEXT)
+                ? Advice.BYTES
+                : Advice.of(Json.string(json, "hint"));
     }
 
     /** Returns where to look for the group, if the node does not have it. */
     public List<URI> otherNodes() {
-        return Json.string(json, "code").equals("no-group") ? Endpoint.members(json, "nodes") : List.of();
+        return Json.string(json, "code").equals(ErrorCodes.NO_GROUP) ? Endpoint.members(json, "nodes") : List.of();
     }
 
     /** Returns the code of the problem, or {@code no-node} if no node has sent one. */

@@ -1,5 +1,6 @@
 package io.raftlite.client.http;
 
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.Set;
 
@@ -44,19 +45,19 @@ public enum RetryPolicy {
 
     /** The codes that are final with any status. */
     private static final Set<String> FINAL = Set.of(
-            "not-found",
-            "compare-failed",
-            "not-a-number",
-            "already-seen",
-            "restored",
-            "invalid-command",
-            "malformed",
-            "no-such-path",
-            KnownIncarnation.REPLACED);
+            ErrorCodes.NOT_FOUND,
+            ErrorCodes.COMPARE_FAILED,
+            ErrorCodes.NOT_A_NUMBER,
+            ErrorCodes.ALREADY_SEEN,
+            ErrorCodes.RESTORED,
+            ErrorCodes.INVALID_COMMAND,
+            ErrorCodes.MALFORMED,
+            ErrorCodes.NO_SUCH_PATH,
+            ErrorCodes.CLUSTER_REPLACED);
 
     /** The refusals of a stream that other nodes would repeat. Any other may be due to the release of one node. */
     private static final Set<String> OF_ALL_NODES =
-            Set.of("unauthorized", "forbidden", "group-required", "history-gone");
+            Set.of(ErrorCodes.UNAUTHORIZED, ErrorCodes.FORBIDDEN, ErrorCodes.GROUP_REQUIRED, ErrorCodes.HISTORY_GONE);
 
     public static RetryPolicy of(ClientRequest request) {
         return request.isOnce() ? SINGLE_WRITE : request.isWrite() ? REPEATABLE_WRITE : READ;
@@ -88,13 +89,13 @@ public enum RetryPolicy {
         if (this == UPLOAD && problem.outcome().equals("unknown")) {
             return Step.FAIL_UNKNOWN;
         }
-        if (code.equals("not-leader")) {
+        if (code.equals(ErrorCodes.NOT_LEADER)) {
             return Step.FOLLOW_LEADER;
         }
         // While a cluster changes to TLS, the client may also know the https:// address of this node.
         boolean isElsewhere = code.equals("not-encrypted") && hasEncrypted;
         // Commands in the same batch were refused, because their session is of another cluster.
-        boolean isOfOthers = code.equals(KnownIncarnation.REPLACED) && !namesIncarnation;
+        boolean isOfOthers = code.equals(ErrorCodes.CLUSTER_REPLACED) && !namesIncarnation;
         // A transfer costs much: an upload is repeated only if the node invites that,
         // and a download not after a failed copy.
         boolean mayBeFinal = response.status() < 500 || this == UPLOAD || (this == DOWNLOAD && response.status() < 502);

@@ -2,6 +2,7 @@ package io.raftlite.client.http;
 
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -87,7 +88,7 @@ public final class StreamingCall {
     public NodeResponse upload(String path, Path file, long sizeBytes) throws HttpFailure {
         uploadBytes = sizeBytes;
         // A group that is being created has no status yet. Every group shows the transfers of its process.
-        polled = path.startsWith(ClientRequest.RESTORE_GROUP) ? Endpoint.group(node, "_catalog") : node;
+        polled = path.startsWith(ApiRoute.RESTORE_GROUP.prefix()) ? Endpoint.group(node, "_catalog") : node;
         Duration timeout = clientTimeout.compareTo(MIN_RESTORE_TIMEOUT) < 0 ? MIN_RESTORE_TIMEOUT : clientTimeout;
         Call call = caller.prepareTransfer(node, path, body(file), poll(timeout));
         try (Response response = await(call, timeout, OLD_RESTORE_TIMEOUT)) {
@@ -153,7 +154,7 @@ public final class StreamingCall {
                     oldDeadline = Deadline.in(oldTimeout);
                 } else if (status.isDone()) {
                     deadline = isWorking(status.join(), oldDeadline) ? Deadline.in(timeout) : deadline;
-                    status = status(caller.get(polled, StatusResponse.PATH, clientTimeout));
+                    status = status(caller.get(polled, ApiRoute.STATUS.path(), clientTimeout));
                 }
             }
             throw new SocketTimeoutException("timeout");

@@ -2,6 +2,7 @@ package io.raftlite.client.text;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.raftlite.protocol.GroupPath;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ public record Endpoint(URI url, String authorization) {
     /** The default endpoints of {@code raft-client}. A cluster may have only some of these nodes. */
     public static final String DEFAULTS = "http://localhost:5000,http://localhost:5001,http://localhost:5002";
 
-    private static final String GROUPS = "/groups/";
+    private static final String GROUPS = GroupPath.PREFIX;
     private static final Pattern GROUP = Pattern.compile("[a-z0-9_-]+");
 
     /** Parses an address; empty if it is invalid, or has a part that cannot be used. */

@@ -6,7 +6,7 @@ import com.google.gson.JsonParser;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.RaftClient;
-import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.ApiRoute;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +21,8 @@ class StatusCollectorTest {
                     .formatted(member("A", a, "voter"), member("B", b, "learner"));
             String after = "term: 2, leader: {id: B}, configurationIndex: 5, commitIndex: 6, members: [%s]"
                     .formatted(member("B", b, "voter"));
-            a.on(StatusResponse.PATH, status("A", "leader", before), status("A", "follower", after));
-            b.on(StatusResponse.PATH, status("B", "leader", after));
+            a.on(ApiRoute.STATUS.path(), status("A", "leader", before), status("A", "follower", after));
+            b.on(ApiRoute.STATUS.path(), status("B", "leader", after));
 
             assertThat(client.admin().status().findings())
                     .extracting(Finding::what)

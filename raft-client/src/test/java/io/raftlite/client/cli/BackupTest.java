@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.admin.BackupFileTest;
-import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -144,7 +144,7 @@ class BackupTest {
 
     @Test
     void a_node_that_is_silent_at_first_does_not_count_as_one_without_groups() {
-        node.on(GroupsResponse.PATH, FakeNode.broken(), new FakeNode.Response(200, "{\"groups\":[]}"));
+        node.on(ApiRoute.GROUPS_OF_NODE.path(), FakeNode.broken(), new FakeNode.Response(200, "{\"groups\":[]}"));
 
         assertThat(cli.run("backup", directory.resolve("all").toString())).isZero();
 

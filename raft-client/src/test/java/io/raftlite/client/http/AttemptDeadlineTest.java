@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.RaftClient;
-import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.ApiRoute;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -40,12 +40,12 @@ class AttemptDeadlineTest {
     @Test
     @Tag("long")
     void a_node_is_left_only_when_it_no_longer_works_on_the_query() throws Exception {
-        first.on(StatusResponse.PATH, status(",\"queryMillis\":100"), status(""));
+        first.on(ApiRoute.STATUS.path(), status(",\"queryMillis\":100"), status(""));
 
         var unused = client.read(ByteBuffer.allocate(1));
         second.awaitSilenced();
 
-        assertThat(first.received(StatusResponse.PATH)).hasSize(2);
+        assertThat(first.received(ApiRoute.STATUS.path())).hasSize(2);
         assertThat(first.received(READ)).hasSize(1);
     }
 
@@ -54,9 +54,9 @@ class AttemptDeadlineTest {
     @Tag("long")
     void behind_a_load_balancer_or_a_node_without_the_group_any_member_may_have_the_query(boolean hasGroup)
             throws Exception {
-        try (FakeNode member = new FakeNode().on(StatusResponse.PATH, status(",\"queryMillis\":100"), status(""))) {
+        try (FakeNode member = new FakeNode().on(ApiRoute.STATUS.path(), status(",\"queryMillis\":100"), status(""))) {
             first.on(
-                    StatusResponse.PATH,
+                    ApiRoute.STATUS.path(),
                     hasGroup
                             ? status(",\"members\":[{\"url\":\"" + member.url() + "\"}]")
                             : new FakeNode.Response(
@@ -65,7 +65,7 @@ class AttemptDeadlineTest {
             var unused = client.read(ByteBuffer.allocate(1));
             second.awaitSilenced();
 
-            assertThat(member.received(StatusResponse.PATH)).hasSize(2);
+            assertThat(member.received(ApiRoute.STATUS.path())).hasSize(2);
         }
     }
 
@@ -73,11 +73,11 @@ class AttemptDeadlineTest {
     @ValueSource(strings = {"", ",\"queryMillis\":3600000"})
     @Tag("long")
     void a_node_is_left_if_it_runs_no_query_or_an_earlier_one(String fields) throws Exception {
-        first.on(StatusResponse.PATH, status(fields));
+        first.on(ApiRoute.STATUS.path(), status(fields));
 
         var unused = client.read(ByteBuffer.allocate(1));
         second.awaitSilenced();
 
-        assertThat(first.received(StatusResponse.PATH)).hasSizeLessThan(2);
+        assertThat(first.received(ApiRoute.STATUS.path())).hasSizeLessThan(2);
     }
 }

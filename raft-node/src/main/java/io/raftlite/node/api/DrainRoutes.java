@@ -3,6 +3,7 @@ package io.raftlite.node.api;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.DrainResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,8 +11,6 @@ import java.util.concurrent.Executor;
 
 /** The routes that drain a node, and say whether it takes leaderships. They are at the port itself, and never forwarded. */
 public final class DrainRoutes {
-    public static final String PATH = DrainResponse.PATH;
-
     /** The node with all its groups. The methods may block on the disk. */
     public interface Node {
         boolean isDrained();
@@ -25,16 +24,17 @@ public final class DrainRoutes {
 
     public static List<Route> of(Node node, Executor background) {
         return List.of(
-                new Route(Permission.READ, "GET", PATH, request -> respond(node, background, () -> {})),
+                new Route(
+                        Permission.READ, "GET", ApiRoute.DRAIN.path(), request -> respond(node, background, () -> {})),
                 new Route(
                         Permission.ADMIN,
                         "PUT",
-                        PATH,
+                        ApiRoute.DRAIN.path(),
                         request -> respond(node, background, () -> node.setDrained(true))),
                 new Route(
                         Permission.ADMIN,
                         "DELETE",
-                        PATH,
+                        ApiRoute.DRAIN.path(),
                         request -> respond(node, background, () -> node.setDrained(false))));
     }
 

@@ -4,7 +4,6 @@ import io.raftlite.EntryId;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.Parameter;
-import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.http.WriteLog;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.replica.Applied;
@@ -15,10 +14,6 @@ import java.util.function.Supplier;
 
 /** The routes for commands and queries to any state machine, as plain bytes in both directions. */
 final class MachineHandlers {
-    static final String SUBMIT = NodeApi.MACHINE + "/submit";
-    static final String READ = WaitingRoute.QUERY.path();
-    static final String VERSION = NodeApi.MACHINE + "/version";
-
     private final Gateway gateway;
 
     MachineHandlers(Gateway gateway) {

@@ -8,12 +8,10 @@ import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
-import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.threads.Lazy;
-import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ApiRoute.Trait;
 import io.raftlite.protocol.GroupPath;
-import io.raftlite.protocol.StatusResponse;
-import io.raftlite.protocol.UpgradeResponse;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import java.nio.file.Path;
@@ -26,8 +24,8 @@ import java.util.stream.Stream;
 
 /** The HTTP API of a node: all routes in one table, with those that its application adds. */
 public final class NodeApi implements HttpHandler {
-    /** The routes that accept plain bytes. An application with its own rules for commands has none of them. */
-    static final String MACHINE = "/api/v1/machine";
+    private static final List<String> OF_ANY_MACHINE =
+            ApiRoute.with(Trait.ANY_MACHINE).stream().map(ApiRoute::path).toList();
 
     private final Supplier<List<Route>> routes;
     private final Supplier<HttpHandler> dispatcher;
@@ -46,7 +44,7 @@ public final class NodeApi implements HttpHandler {
 
     private List<Route> routes(ServedNode node, MemoryBudgets budgets, List<Route> own) {
         Stream<Route> kept = defaultRoutes(node, budgets).stream()
-                .filter(route -> own.isEmpty() || !route.path().startsWith(MACHINE))
+                .filter(route -> own.isEmpty() || !OF_ANY_MACHINE.contains(route.path()))
                 .filter(route -> own.stream().noneMatch(route::isReplacedBy));
         // An administrator of one group must not drain or recover the others.
         boolean isPlain = node.report().isPlain();
@@ -67,15 +65,20 @@ public final class NodeApi implements HttpHandler {
                 new Route(
                         Permission.ADMIN,
                         "GET",
-                        "/api/v1/clients",
+                        ApiRoute.CLIENTS.path(),
                         blocking(node, request -> DiagnosticHandlers.clients(node, request))),
-                new Route(Permission.ADMIN_ALL, "GET", "/api/v1/log", DiagnosticHandlers::log, Parameter.AFTER_LINE),
-                new Route(Permission.ADMIN_ALL, "POST", "/api/v1/log", DiagnosticHandlers::setLevel),
-                new Route(Permission.READ, "GET", "/", NodeApi::index),
+                new Route(
+                        Permission.ADMIN_ALL,
+                        "GET",
+                        ApiRoute.LOG.path(),
+                        DiagnosticHandlers::log,
+                        Parameter.AFTER_LINE),
+                new Route(Permission.ADMIN_ALL, "POST", ApiRoute.LOG.path(), DiagnosticHandlers::setLevel),
+                new Route(Permission.READ, "GET", ApiRoute.INDEX.path(), NodeApi::index),
                 new Route(
                         Permission.WRITE_ALL,
                         "POST",
-                        MachineHandlers.SUBMIT,
+                        ApiRoute.MACHINE_SUBMIT.path(),
                         machine::submit,
                         Parameter.SESSION,
                         Parameter.SEQUENCE,
@@ -84,53 +87,61 @@ public final class NodeApi implements HttpHandler {
                 new Route(
                         Permission.READ_ALL,
                         "POST",
-                        MachineHandlers.READ,
+                        ApiRoute.MACHINE_READ.path(),
                         machine::read,
                         Parameter.CONSISTENCY,
                         Parameter.MIN_INDEX,
                         Parameter.INDEX,
                         Parameter.WAIT),
-                new Route(Permission.READ, "GET", MachineHandlers.VERSION, machine::version),
-                new Route(Permission.READ, "GET", StatusResponse.PATH, blocking(node, request -> status.status())),
-                new Route(Permission.READ, "GET", ClusterResponse.PATH, status::cluster),
+                new Route(Permission.READ, "GET", ApiRoute.MACHINE_VERSION.path(), machine::version),
+                new Route(Permission.READ, "GET", ApiRoute.STATUS.path(), blocking(node, request -> status.status())),
+                new Route(Permission.READ, "GET", ApiRoute.CLUSTER.path(), status::cluster),
                 new Route(
                         Permission.READ,
                         "GET",
-                        WaitingRoute.EVENTS.path(),
+                        ApiRoute.EVENTS.path(),
                         node::events,
                         Parameter.NODES,
                         Parameter.FROM,
                         Parameter.LAST_EVENT_ID),
-                new Route(Permission.READ, "GET", "/api/v1/members", admin::members),
-                new Route(Permission.ADMIN, "POST", "/api/v1/members", admin::changeMembers, Parameter.FORWARD),
-                new Route(Permission.ADMIN, "POST", UpgradeResponse.PATH, admin::upgrade, Parameter.FORWARD),
-                new Route(Permission.ADMIN, "POST", "/api/v1/transfer", admin::transfer, Parameter.FORWARD),
-                new Route(Permission.WRITE, "POST", "/api/v1/sessions", admin::register, Parameter.FORWARD),
-                new Route(Permission.ADMIN, "POST", "/api/v1/snapshot", admin::snapshot),
-                new Route(Permission.READ_ALL, "GET", "/api/v1/digest", admin::digest, Parameter.INDEX),
-                new Route(Permission.ADMIN, "GET", "/api/v1/backup", admin::backup),
+                new Route(Permission.READ, "GET", ApiRoute.MEMBERS.path(), admin::members),
+                new Route(Permission.ADMIN, "POST", ApiRoute.MEMBERS.path(), admin::changeMembers, Parameter.FORWARD),
+                new Route(Permission.ADMIN, "POST", ApiRoute.UPGRADE.path(), admin::upgrade, Parameter.FORWARD),
+                new Route(Permission.ADMIN, "POST", ApiRoute.TRANSFER.path(), admin::transfer, Parameter.FORWARD),
+                new Route(Permission.WRITE, "POST", ApiRoute.SESSIONS.path(), admin::register, Parameter.FORWARD),
+                new Route(Permission.ADMIN, "POST", ApiRoute.SNAPSHOT.path(), admin::snapshot),
+                new Route(Permission.READ_ALL, "GET", ApiRoute.DIGEST.path(), admin::digest, Parameter.INDEX),
+                new Route(Permission.ADMIN, "GET", ApiRoute.BACKUP.path(), admin::backup),
                 new Route(
                         Permission.ADMIN,
                         "POST",
-                        "/api/v1/restore",
+                        ApiRoute.RESTORE.path(),
                         List.of(Parameter.FORCE),
                         Optional.of(request -> Optional.empty()),
                         admin::restore),
                 new Route(
-                        Permission.READ, "GET", "/metrics", blocking(node, request -> node.metrics(request.accept()))),
+                        Permission.READ,
+                        "GET",
+                        ApiRoute.METRICS.path(),
+                        blocking(node, request -> node.metrics(request.accept()))),
                 new Route(
                         Permission.ADMIN_ALL,
                         "GET",
-                        "/api/v1/diagnosis",
+                        ApiRoute.DIAGNOSIS.path(),
                         blocking(node, request -> DiagnosticHandlers.of(node))),
-                new Route(Permission.NOTHING, "GET", "/livez", status::live),
+                new Route(Permission.NOTHING, "GET", ApiRoute.LIVENESS.path(), status::live),
                 new Route(
-                        Permission.NOTHING, "GET", "/readyz", status::ready, Parameter.ALL, Parameter.SKIP_LEADERLESS),
-                new Route(Permission.NOTHING, "GET", "/version", status::version),
+                        Permission.NOTHING,
+                        "GET",
+                        ApiRoute.READINESS.path(),
+                        status::ready,
+                        Parameter.ALL,
+                        Parameter.SKIP_LEADERLESS),
+                new Route(Permission.NOTHING, "GET", ApiRoute.VERSION.path(), status::version),
                 new Route(
                         Permission.READ,
                         "GET",
-                        "/openapi.json",
+                        ApiRoute.OPENAPI.path(),
                         request -> CompletableFuture.completedFuture(ApiDocument.of(routes(), server(node)))));
     }
 

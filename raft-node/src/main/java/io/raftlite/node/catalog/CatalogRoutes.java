@@ -12,6 +12,7 @@ import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.Route;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupNode;
 import java.time.Duration;
@@ -28,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
  * says {@code done}.
  */
 public final class CatalogRoutes {
-    public static final String GROUPS = CatalogResponse.PATH;
     public static final String STORE = "store";
 
     /** How long a request waits for its operation. Shorter than the timeout of a client's attempt. */
@@ -57,11 +57,15 @@ public final class CatalogRoutes {
 
     public List<Route> routes() {
         return List.of(
-                new Route(Permission.READ, "GET", GROUPS, request -> completedFuture(ApiResponse.json(list(admin)))),
-                new Route(Permission.READ, "GET", GROUPS + "/{group}", this::read),
-                new Route(Permission.ADMIN, "PUT", GROUPS + "/{group}", this::create, Parameter.INDEX),
-                new Route(Permission.ADMIN, "POST", GROUPS + "/{group}", this::move, Parameter.ID),
-                new Route(Permission.ADMIN, "DELETE", GROUPS + "/{group}", this::delete, Parameter.ID));
+                new Route(
+                        Permission.READ,
+                        "GET",
+                        ApiRoute.CATALOG.path(),
+                        request -> completedFuture(ApiResponse.json(list(admin)))),
+                new Route(Permission.READ, "GET", ApiRoute.GROUP.path(), this::read),
+                new Route(Permission.ADMIN, "PUT", ApiRoute.GROUP.path(), this::create, Parameter.INDEX),
+                new Route(Permission.ADMIN, "POST", ApiRoute.GROUP.path(), this::move, Parameter.ID),
+                new Route(Permission.ADMIN, "DELETE", ApiRoute.GROUP.path(), this::delete, Parameter.ID));
     }
 
     /** Lists the groups from this node's copy of the catalog, so that it works without a quorum. */

@@ -8,6 +8,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.raftlite.node.api.ProcessLog;
 import io.raftlite.node.http.AccessDeniedLog;
 import io.raftlite.node.http.AdminLog;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.version.RunningEntry;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,7 +25,7 @@ final class RecentLogLines extends AppenderBase<ILoggingEvent> implements Proces
     private static final int MAX_LINES = 500;
     private static final int MAX_CHARACTERS = 1_000;
     private static final int MAX_FRAMES = 8;
-    private static final Pattern KEY = Pattern.compile("(?<=/api/v1/kv)[/?]\\S*");
+    private static final Pattern KEY = Pattern.compile("(?<=" + ApiRoute.KEYS.path() + ")[/?]\\S*");
 
     /** Matches the log line of an admin request, whose body may be anything if it was refused. */
     private static final Pattern BODY = Pattern.compile("(\\[ADMIN] .*?: [A-Z]+ /\\S*) .*(: \\S+.*?)$");

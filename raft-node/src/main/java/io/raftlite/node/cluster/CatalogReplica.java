@@ -16,6 +16,7 @@ import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ public final class CatalogReplica implements CatalogGroup {
         this.copies = copies;
         // An API with a custom route has no routes for raw commands. This one refuses restores, because a backup would
         // list groups that do not exist.
-        List<Route> noRestore = List.of(new Route(Permission.ADMIN, "POST", "/api/v1/restore", request -> {
+        List<Route> noRestore = List.of(new Route(Permission.ADMIN, "POST", ApiRoute.RESTORE.path(), request -> {
             throw new IllegalArgumentException("the catalog takes no backup; create the groups, and restore those");
         }));
         NodeConfig own = GroupConfigs.catalog(config);

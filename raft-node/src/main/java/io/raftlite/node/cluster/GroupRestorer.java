@@ -25,6 +25,7 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -47,9 +48,6 @@ import java.util.function.Predicate;
  * the others get its snapshot. If this node fails first, the group has no leader until the request is repeated. Blocks.
  */
 public record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClient peers) {
-
-    static final String PATH = "/api/v1/restore/";
-
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RESPONSE_WAIT = Duration.ofSeconds(2);
 
@@ -63,7 +61,7 @@ public record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClien
         return new Route(
                 Permission.ADMIN,
                 "POST",
-                PATH + "{group}",
+                ApiRoute.RESTORE_GROUP.path(),
                 List.of(Parameter.KIND, Parameter.ON),
                 Optional.of(request -> admin.elsewhere(nodes(request))
                         .map(node -> Problem.NOT_LEADER.redirect(

@@ -40,11 +40,11 @@ import io.raftlite.node.http.ResponseWriter;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.metrics.NodeMetrics;
 import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ApiRoute.Trait;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupPath;
-import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.StatusResponse.Condition;
-import io.raftlite.protocol.VersionsResponse;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -65,6 +65,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The routes of a port with several groups that concern all of them: which there are, their health, and their metrics. */
 public final class MultiGroupRoutes implements ResponseContext {
@@ -72,9 +73,6 @@ public final class MultiGroupRoutes implements ResponseContext {
             "this node has only the groups that its program starts; to create groups at run time, start"
                     + " it with raft-node --groups, or give RaftGroups.builder a kind";
 
-    private static final String LEFTOVERS = "/api/v1/leftovers/";
-    private static final String DAMAGED = "/api/v1/damaged/";
-    private static final String TRASH = "/api/v1/trash/";
     private static final String SEVERAL = "there are several groups on this port";
 
     private final NodeConfig config;
@@ -122,49 +120,59 @@ public final class MultiGroupRoutes implements ResponseContext {
             UnaryOperator<HttpHandler> web,
             CompletionStage<?> stopping) {
         List<Route> routes = new ArrayList<>(List.of(
-                new Route(Permission.READ, "GET", "/", this::index),
-                new Route(Permission.READ, "GET", "/groups", this::list, Parameter.ALL, Parameter.DETAILS),
-                new Route(Permission.READ, "GET", OverviewResponse.PATH, request -> survey.overview()
+                new Route(Permission.READ, "GET", ApiRoute.INDEX.path(), this::index),
+                new Route(
+                        Permission.READ,
+                        "GET",
+                        ApiRoute.GROUPS_OF_NODE.path(),
+                        this::list,
+                        Parameter.ALL,
+                        Parameter.DETAILS),
+                new Route(Permission.READ, "GET", ApiRoute.OVERVIEW.path(), request -> survey.overview()
                         .thenApply(ApiResponse::json)),
                 new Route(
                         Permission.ADMIN,
                         "GET",
-                        VersionsResponse.PATH + "{groups}",
+                        ApiRoute.VERSIONS.path(),
                         request -> CompletableFuture.supplyAsync(
                                 () -> ApiResponse.json(locator.versions(
                                         List.of(request.lastOfPath().split(",", -1)))),
                                 host.background())),
-                new Route(Permission.READ, "GET", "/metrics", this::metrics),
-                new Route(Permission.NOTHING, "GET", "/livez", request -> completedFuture(liveness())),
+                new Route(Permission.READ, "GET", ApiRoute.METRICS.path(), this::metrics),
+                new Route(Permission.NOTHING, "GET", ApiRoute.LIVENESS.path(), request -> completedFuture(liveness())),
                 new Route(
                         Permission.NOTHING,
                         "GET",
-                        "/readyz",
+                        ApiRoute.READINESS.path(),
                         this::readiness,
                         Parameter.ALL,
                         Parameter.SKIP_LEADERLESS),
-                new Route(Permission.ADMIN, "DELETE", LEFTOVERS + "{group}", this::deleteLeftover),
-                new Route(Permission.ADMIN, "DELETE", DAMAGED + "{group}", this::moveAside),
-                new Route(Permission.ADMIN, "DELETE", TRASH + "{group}", this::purge)));
+                new Route(Permission.ADMIN, "DELETE", ApiRoute.LEFTOVER.path(), this::deleteLeftover),
+                new Route(Permission.ADMIN, "DELETE", ApiRoute.DAMAGED.path(), this::moveAside),
+                new Route(Permission.ADMIN, "DELETE", ApiRoute.TRASH.path(), this::purge)));
         routes.addAll(DrainRoutes.of(host.drain(), host.background()));
         restorer.ifPresent(own -> routes.add(own.route(this)));
         routes.addAll(host.recovery().coordinator().routes(this));
         admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, survey::chooseNodes, this).routes()));
         routes.add(new Route(
-                Permission.READ, "GET", "/openapi.json", request -> completedFuture(ApiDocument.of(routes, "/"))));
+                Permission.READ,
+                "GET",
+                ApiRoute.OPENAPI.path(),
+                request -> completedFuture(ApiDocument.of(routes, "/"))));
         Set<String> paths = routes.stream().map(Route::path).collect(Collectors.toUnmodifiableSet());
         HttpHandler api = new ApiDispatcher(routes, this, memory, config.spoolDirectory());
+        List<String> prefixes = Stream.of(ApiRoute.values())
+                .filter(route -> paths.contains(route.path()) && route.path().endsWith("}"))
+                .map(ApiRoute::prefix)
+                .toList();
+        List<String> ofCatalog =
+                ApiRoute.with(Trait.OF_CATALOG).stream().map(ApiRoute::prefix).toList();
         HttpHandler pages = exchange -> {
-            boolean isOfCatalog = exchange.getRelativePath().startsWith(CatalogRoutes.GROUPS)
-                    || exchange.getRelativePath().startsWith(GroupRestorer.PATH);
+            String path = exchange.getRelativePath();
+            boolean isOfCatalog = startsWithAny(path, ofCatalog);
             if (isOfCatalog && admin.isEmpty()) {
                 ResponseWriter.send(exchange, Problem.NO_SUCH_PATH.response(NO_KINDS, this));
-            } else if (isOfCatalog
-                    || paths.contains(exchange.getRelativePath())
-                    || exchange.getRelativePath().startsWith(VersionsResponse.PATH)
-                    || exchange.getRelativePath().startsWith(LEFTOVERS)
-                    || exchange.getRelativePath().startsWith(DAMAGED)
-                    || exchange.getRelativePath().startsWith(TRASH)) {
+            } else if (isOfCatalog || paths.contains(path) || startsWithAny(path, prefixes)) {
                 api.handleRequest(exchange);
             } else {
                 noRoute(exchange);
@@ -194,6 +202,15 @@ public final class MultiGroupRoutes implements ResponseContext {
             boolean isOfMember = isOfMember(exchange);
             (isOfMember ? members : clients).handleRequest(exchange);
         };
+    }
+
+    private static boolean startsWithAny(String path, List<String> prefixes) {
+        for (String prefix : prefixes) {
+            if (path.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isOfMember(HttpServerExchange exchange) {
@@ -231,7 +248,7 @@ public final class MultiGroupRoutes implements ResponseContext {
 
     /** Returns whether this is the first request of a node with {@code --join}. */
     private static boolean isJoining(HttpServerExchange exchange) {
-        return exchange.getRelativePath().equals("/api/v1/cluster")
+        return exchange.getRelativePath().equals(ApiRoute.CLUSTER.path())
                 && String.valueOf(exchange.getRequestHeaders().getFirst(Headers.USER_AGENT))
                         .startsWith("okhttp/");
     }

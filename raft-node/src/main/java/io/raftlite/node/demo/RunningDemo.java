@@ -3,6 +3,8 @@ package io.raftlite.node.demo;
 import com.google.gson.JsonObject;
 import io.raftlite.common.Platform;
 import io.raftlite.node.http.Addresses;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.GroupPath;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -60,7 +62,8 @@ public final class RunningDemo implements AutoCloseable {
                 return false;
             }
             // Its relay lets this request wait until the node listens.
-            cluster = fetchCluster(demo.founders().get(0).url() + (options.hasGroups() ? "/groups/_catalog" : ""));
+            cluster = fetchCluster(
+                    demo.founders().get(0).url() + (options.hasGroups() ? GroupPath.prefix("_catalog") : ""));
             // The nodes are waiting for an election now, so there is time to start the control server.
             serve();
             TimeUnit.MILLISECONDS.sleep(cluster.isEmpty() ? PAUSE_MILLIS : 0);
@@ -81,7 +84,7 @@ public final class RunningDemo implements AutoCloseable {
         body.addProperty("replicas", DemoCluster.FOUNDERS);
         int created = 0;
         for (int failures = 0; created < GROUPS.size(); ) {
-            String url = demo.founders().get(0).url() + "/api/v1/groups/" + GROUPS.get(created);
+            String url = demo.founders().get(0).url() + ApiRoute.GROUP.prefix() + GROUPS.get(created);
             try {
                 DemoClient.request("PUT", url, Optional.of(body), 30 * TIMEOUT_MILLIS);
                 created++;
@@ -154,8 +157,8 @@ public final class RunningDemo implements AutoCloseable {
             // The two shells of Windows quote JSON in different ways.
             out.println(
                     Platform.IS_WINDOWS
-                            ? "    curl.exe " + first + "/api/v1/kv/x"
-                            : "    curl -d '{\"command\":\"SET y=200\"}' " + first + "/submit");
+                            ? "    curl.exe " + first + ApiRoute.KEY.prefix() + "x"
+                            : "    curl -d '{\"command\":\"SET y=200\"}' " + first + ApiRoute.SUBMIT.path());
             if (hasPage) {
                 out.println(node + " partition A" + port);
                 out.println(node + " heal" + port);
@@ -180,7 +183,8 @@ public final class RunningDemo implements AutoCloseable {
     /** Fetches leader and members from a node; empty if it does not respond, or knows no leader. */
     private static Optional<Cluster> fetchCluster(String node) {
         try {
-            JsonObject json = DemoClient.request("GET", node + "/api/v1/cluster", Optional.empty(), TIMEOUT_MILLIS);
+            JsonObject json =
+                    DemoClient.request("GET", node + ApiRoute.CLUSTER.path(), Optional.empty(), TIMEOUT_MILLIS);
             return json.get("leader") instanceof JsonObject
                     ? Optional.of(DemoState.JSON.fromJson(json, Cluster.class))
                     : Optional.empty();

@@ -6,6 +6,7 @@ import io.raftlite.NodeId;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.JsonTree;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -69,7 +70,7 @@ final class MemberFeedReader implements AutoCloseable {
     }
 
     private void read(URI url) throws IOException {
-        Call next = node.peers().stream(url + "/api/v1/events?nodes=one", READ_TIMEOUT);
+        Call next = node.peers().stream(url + ApiRoute.EVENTS.path() + "?nodes=one", READ_TIMEOUT);
         call = next;
         if (isClosed) {
             return;

@@ -13,6 +13,7 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.OwnerOnlyFiles;
 import io.raftlite.node.threads.SerialTask;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.DrainResponse;
 import io.raftlite.protocol.RecordJson;
 import java.io.IOException;
@@ -160,7 +161,7 @@ public final class LeadershipDrain implements DrainRoutes.Node {
         try {
             DrainResponse node = RecordJson.read(
                     DrainResponse.class,
-                    peers.get(member.resolve(DrainResponse.PATH).toString(), TIMEOUT));
+                    peers.get(member.resolve(ApiRoute.DRAIN.path()).toString(), TIMEOUT));
             return Optional.of(new Peer(node.drained(), node.takesLeadership(), Set.copyOf(node.pinned())));
         } catch (PeerApiClient.RefusedException ofRelease11) {
             return Optional.of(new Peer(false, true, Set.of()));

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.ApiRoute;
 import io.undertow.UndertowOptions;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Admission control for client requests: refuses cross-site requests, and too many connections or requests in flight. */
 public final class AdmissionFilter implements HttpHandler {
     /** Open to everybody: load balancers use any host name, and a foreign page learns nothing useful. */
-    private static final Set<String> HEALTH = Set.of("/livez", "/readyz");
+    private static final Set<String> HEALTH = Set.of(ApiRoute.LIVENESS.path(), ApiRoute.READINESS.path());
 
     private static final AttachmentKey<AtomicInteger> STREAMS = AttachmentKey.create(AtomicInteger.class);
 

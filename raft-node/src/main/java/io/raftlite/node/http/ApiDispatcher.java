@@ -7,6 +7,7 @@ import io.raftlite.RaftException;
 import io.raftlite.http.BodyReader;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.protocol.ApiRoute;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;
@@ -83,7 +84,7 @@ public final class ApiDispatcher implements HttpHandler {
         String normalized = RequestPath.normalize(path);
         if (!normalized.equals(path)) {
             // The handler, or the leader after a redirect, must see that the id of a lease is missing.
-            boolean lacksId = normalized.equals("/api/v1/leases") && path.endsWith("/");
+            boolean lacksId = normalized.equals(ApiRoute.LEASES.path()) && path.endsWith("/");
             exchange.setRequestURI(lacksId ? normalized + "/" : normalized);
             exchange.setRequestPath(normalized);
             exchange.setRelativePath(normalized);
@@ -330,7 +331,8 @@ public final class ApiDispatcher implements HttpHandler {
 
     /** Returns the path without a key at its end, because the log must contain neither stored data nor ids of leases. */
     static String loggedPath(HttpServerExchange exchange) {
-        return exchange.getRequestPath().replaceFirst("(?s)^(/api/v1/(kv|leases|locks)/).*", "$1…");
+        String named = String.join("|", ApiRoute.KEY.prefix(), ApiRoute.LEASE.prefix(), ApiRoute.LOCK.prefix());
+        return exchange.getRequestPath().replaceFirst("(?s)^(" + named + ").*", "$1…");
     }
 
     private void sendOrClose(HttpServerExchange exchange, ApiResponse response) {

@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.ByteBudget;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.StreamFrames;
 import io.undertow.server.HttpHandler;
@@ -115,7 +116,7 @@ public final class BatchConnection {
 
     private static boolean isAsked(HttpServerExchange exchange) {
         return StreamFrames.PROTOCOL.equals(exchange.getRequestHeaders().getFirst(Headers.UPGRADE))
-                && exchange.getRelativePath().equals(StreamFrames.PATH)
+                && exchange.getRelativePath().equals(ApiRoute.BATCH_STREAM.path())
                 && exchange.getRequestMethod().equals(Methods.GET)
                 && exchange.getProtocol().equals(Protocols.HTTP_1_1)
                 // A stopping node has turned keep-alive off.

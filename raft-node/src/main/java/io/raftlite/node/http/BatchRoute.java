@@ -2,6 +2,8 @@ package io.raftlite.node.http;
 
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ApiRoute.Trait;
 import io.raftlite.protocol.CommandFrames;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class BatchRoute {
     private static final Logger logger = LoggerFactory.getLogger(ApiDispatcher.class);
     private static final Set<String> PATHS =
-            Set.of("/api/v1/submit-batch", "/api/v1/machine/submit", "/api/v1/machine/read");
+            ApiRoute.with(Trait.BATCHES).stream().map(ApiRoute::path).collect(Collectors.toUnmodifiableSet());
 
     /** The memory of a batch in flight besides its body. No connection limits the number of batches, so the budget must. */
     private static final int BATCH_BYTES = 1 << 10;

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.ApiRoute;
 import java.util.Optional;
 
 /**
@@ -16,12 +17,12 @@ final class ForeignOptions {
         if (isDefault(name, value)) {
             return Optional.empty();
         }
-        boolean isKey = route.path().equals("/api/v1/kv/{key}");
+        boolean isKey = route.path().equals(ApiRoute.KEY.path());
         boolean isDelete = isKey && route.method().equals("DELETE");
         boolean isPut = isKey && !isDelete;
-        boolean isRestore = route.path().startsWith("/api/v1/restore");
+        boolean isRestore = route.path().startsWith(ApiRoute.RESTORE.path());
         boolean endsLeases =
-                route.path().equals("/api/v1/leases") && route.method().equals("DELETE");
+                route.path().equals(ApiRoute.LEASES.path()) && route.method().equals("DELETE");
         String byPrefix = "to delete by prefix, POST /api/v1/txn with {\"then\":[{\"deletePrefix\":\"app/\"}]}";
         return switch (name) {
             case "cas", "prevIndex", "prevExist" ->
@@ -46,7 +47,7 @@ final class ForeignOptions {
             case "flags" -> onlyIf(isPut, "a key has no flags; put them into its value");
             case "dc", "ns", "partition" ->
                 onlyIf(
-                        isKey || isRestore || route.path().equals("/api/v1/txn"),
+                        isKey || isRestore || route.path().equals(ApiRoute.TRANSACTION.path()),
                         "keep keys apart by a prefix, or in groups");
             default -> Optional.empty();
         };

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.calls.OutOfResourceErrors;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.RecordJson;
 import io.undertow.util.StatusCodes;
 import java.nio.charset.StandardCharsets;
@@ -13,91 +14,161 @@ import java.util.regex.Pattern;
 
 /**
  * The errors of the API, as in RFC 9457 "Problem Details for HTTP APIs". The code of each, for programs,
- * is its name in lower case, such as {@code no-leader}. It also says whether the request took effect and whether it may be
+ * is in {@link ErrorCodes}. Each also says whether the request took effect and whether it may be
  * repeated.
  */
 public enum Problem {
-    MALFORMED(400, "The request is malformed", "see /openapi.json"),
-    INVALID_COMMAND(400, "The command is invalid", "correct the command"),
+    MALFORMED(ErrorCodes.MALFORMED, 400, "The request is malformed", "see /openapi.json"),
+    INVALID_COMMAND(ErrorCodes.INVALID_COMMAND, 400, "The command is invalid", "correct the command"),
     UNAUTHORIZED(
+            ErrorCodes.UNAUTHORIZED,
             401,
             "The request needs a valid token",
             "send the header Authorization: Bearer TOKEN; 'raft-node token' makes tokens"),
     FORBIDDEN(
-            403, "The token does not allow that", "use another token, or have its line changed in the file of tokens"),
+            ErrorCodes.FORBIDDEN,
+            403,
+            "The token does not allow that",
+            "use another token, or have its line changed in the file of tokens"),
     CERTIFICATE_REQUIRED(
-            403, "The request needs a client certificate", "give the client a certificate: --tls-cert and --tls-key"),
+            ErrorCodes.CERTIFICATE_REQUIRED,
+            403,
+            "The request needs a client certificate",
+            "give the client a certificate: --tls-cert and --tls-key"),
     FORBIDDEN_ORIGIN(
+            ErrorCodes.FORBIDDEN_ORIGIN,
             403,
             "The request comes from another site",
             "call the node by its own address, and not from a web page of another site"),
     GROUP_REQUIRED(
+            ErrorCodes.GROUP_REQUIRED,
             400,
             "The request names no group",
             "see which there are: raft-client groups; the paths of one begin with /groups/NAME"),
-    BAD_BACKUP(400, "The backup is damaged", "take another one: raft-client backup"),
-    INVALID_CHANGE(400, "This change of members is not possible", "see the members: raft-client members"),
-    NOT_FOUND(404, "The key has no value", "set it: raft-client \"SET KEY=value\"", Outcome.APPLIED),
-    NO_SUCH_PATH(404, "The path does not exist", "see /openapi.json"),
-    METHOD_NOT_ALLOWED(405, "The path does not support this method", "use a method in the header Allow"),
-    NOT_A_NUMBER(409, "The value is not a number", "read it: raft-client get KEY", Outcome.APPLIED),
-    NOT_TEXT(409, "The value is not text", "ask for bytes: ?binary=true, or raft-client get KEY --binary"),
-    CONFLICT(409, "Another operation is in progress", "see the members: raft-client members"),
+    BAD_BACKUP(ErrorCodes.BAD_BACKUP, 400, "The backup is damaged", "take another one: raft-client backup"),
+    INVALID_CHANGE(
+            ErrorCodes.INVALID_CHANGE,
+            400,
+            "This change of members is not possible",
+            "see the members: raft-client members"),
+    NOT_FOUND(
+            ErrorCodes.NOT_FOUND,
+            404,
+            "The key has no value",
+            "set it: raft-client \"SET KEY=value\"",
+            Outcome.APPLIED),
+    NO_SUCH_PATH(ErrorCodes.NO_SUCH_PATH, 404, "The path does not exist", "see /openapi.json"),
+    METHOD_NOT_ALLOWED(
+            ErrorCodes.METHOD_NOT_ALLOWED,
+            405,
+            "The path does not support this method",
+            "use a method in the header Allow"),
+    NOT_A_NUMBER(
+            ErrorCodes.NOT_A_NUMBER, 409, "The value is not a number", "read it: raft-client get KEY", Outcome.APPLIED),
+    NOT_TEXT(
+            ErrorCodes.NOT_TEXT,
+            409,
+            "The value is not text",
+            "ask for bytes: ?binary=true, or raft-client get KEY --binary"),
+    CONFLICT(ErrorCodes.CONFLICT, 409, "Another operation is in progress", "see the members: raft-client members"),
     UNSAFE(
+            ErrorCodes.UNSAFE,
             409,
             "The cluster might lose its majority",
             "restart the unreachable voters, or repeat the change with --force"),
     ALREADY_SEEN(
+            ErrorCodes.ALREADY_SEEN,
             409,
             "The result was given before and is no longer stored",
             "number commands upwards, and do not repeat one whose result has arrived",
             Outcome.APPLIED),
     RESTORED(
+            ErrorCodes.RESTORED,
             409,
             "The command is from before a restore",
             "read the state; if the backup did not have the effect of the command, send it with a new key or number",
             Outcome.UNKNOWN),
-    NOT_EMPTY(409, "The store already has data", "restore into a new cluster, or replace the data with --force"),
+    NOT_EMPTY(
+            ErrorCodes.NOT_EMPTY,
+            409,
+            "The store already has data",
+            "restore into a new cluster, or replace the data with --force"),
     WRONG_CLUSTER(
+            ErrorCodes.WRONG_CLUSTER,
             409,
             "The backup belongs to another cluster",
             "give the new cluster the name of the old one, or restore with --force"),
     CATALOG_CHANGED(
+            ErrorCodes.CATALOG_CHANGED,
             409,
             "A group was deleted since the catalog was read",
             "read GET /api/v1/groups/NAME again, and send the index of that response"),
     HISTORY_GONE(
+            ErrorCodes.HISTORY_GONE,
             410,
             "The changes since this index are no longer known",
             "read the keys again, then watch without an index"),
     CLUSTER_REPLACED(
+            ErrorCodes.CLUSTER_REPLACED,
             410,
             "Another cluster is at this address now",
             "open another session, read the keys again, and send the X-Raft-Life of this response"),
-    SESSION_EXPIRED(410, "The session is unknown or has expired", "open another one: POST /api/v1/sessions"),
-    LEASE_EXPIRED(410, "The lease or the waiter no longer exists", "open another lease: POST /api/v1/leases"),
-    COMPARE_FAILED(412, "The key has another value", "read it: raft-client get KEY", Outcome.APPLIED),
+    SESSION_EXPIRED(
+            ErrorCodes.SESSION_EXPIRED,
+            410,
+            "The session is unknown or has expired",
+            "open another one: POST /api/v1/sessions"),
+    LEASE_EXPIRED(
+            ErrorCodes.LEASE_EXPIRED,
+            410,
+            "The lease or the waiter no longer exists",
+            "open another lease: POST /api/v1/leases"),
+    COMPARE_FAILED(
+            ErrorCodes.COMPARE_FAILED,
+            412,
+            "The key has another value",
+            "read it: raft-client get KEY",
+            Outcome.APPLIED),
     PRECONDITION_FAILED(
-            412, "The key has another version", "read it again, and send the ETag of that response", Outcome.APPLIED),
-    TOO_LARGE(413, "The request is too large", "send smaller requests"),
-    INTERNAL(500, "The node failed on this request", "look at the node's log", Outcome.UNKNOWN),
-    NOT_LEADER(503, "This node is not the leader", "try again: raft-client status"),
-    NO_LEADER(503, "The cluster has no leader", "see which nodes are up: raft-client status"),
-    OVERLOADED(503, "The node is overloaded", "try again later"),
-    NODE_STOPPING(503, "The node is stopping", "try another node"),
+            ErrorCodes.PRECONDITION_FAILED,
+            412,
+            "The key has another version",
+            "read it again, and send the ETag of that response",
+            Outcome.APPLIED),
+    TOO_LARGE(ErrorCodes.TOO_LARGE, 413, "The request is too large", "send smaller requests"),
+    INTERNAL(ErrorCodes.INTERNAL, 500, "The node failed on this request", "look at the node's log", Outcome.UNKNOWN),
+    NOT_LEADER(ErrorCodes.NOT_LEADER, 503, "This node is not the leader", "try again: raft-client status"),
+    NO_LEADER(ErrorCodes.NO_LEADER, 503, "The cluster has no leader", "see which nodes are up: raft-client status"),
+    OVERLOADED(ErrorCodes.OVERLOADED, 503, "The node is overloaded", "try again later"),
+    NODE_STOPPING(ErrorCodes.NODE_STOPPING, 503, "The node is stopping", "try another node"),
     NO_GROUP(
+            ErrorCodes.NO_GROUP,
             503,
             "The node does not serve this group",
             "try the addresses in the field nodes, or see which groups there are: raft-client groups"),
-    NOT_FORWARDED(503, "The node did not forward the request", "see which nodes are up: raft-client status"),
-    NODE_STOPPED(503, "The node stopped during the request", "read the value at another node", Outcome.UNKNOWN),
+    NOT_FORWARDED(
+            ErrorCodes.NOT_FORWARDED,
+            503,
+            "The node did not forward the request",
+            "see which nodes are up: raft-client status"),
+    NODE_STOPPED(
+            ErrorCodes.NODE_STOPPED,
+            503,
+            "The node stopped during the request",
+            "read the value at another node",
+            Outcome.UNKNOWN),
     OUTCOME_UNKNOWN(
+            ErrorCodes.OUTCOME_UNKNOWN,
             504,
             "The outcome of the request is unknown",
             "read the value before you repeat the request",
             Outcome.UNKNOWN),
-    DISK_FULL(507, "The node's disk is full", "free space on the node's disk"),
-    MEMORY_FULL(507, "The store's memory is full", "delete keys, or give every node a larger heap: java -Xmx");
+    DISK_FULL(ErrorCodes.DISK_FULL, 507, "The node's disk is full", "free space on the node's disk"),
+    MEMORY_FULL(
+            ErrorCodes.MEMORY_FULL,
+            507,
+            "The store's memory is full",
+            "delete keys, or give every node a larger heap: java -Xmx");
 
     /** Whether a request took effect. */
     public enum Outcome {
@@ -107,7 +178,7 @@ public enum Problem {
 
         @Override
         public String toString() {
-            return word(this);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -134,22 +205,18 @@ public enum Problem {
     private final boolean retryable;
     private final String hint;
 
-    Problem(int status, String title, String hint) {
-        this(status, title, hint, Outcome.NOT_APPLIED);
+    Problem(String code, int status, String title, String hint) {
+        this(code, status, title, hint, Outcome.NOT_APPLIED);
     }
 
-    Problem(int status, String title, String hint, Outcome outcome) {
+    Problem(String code, int status, String title, String hint, Outcome outcome) {
         this.status = status;
-        this.code = word(this);
+        this.code = code;
         this.title = title;
         this.outcome = outcome;
         // The state of a node may improve; an invalid request stays invalid.
         this.retryable = outcome == Outcome.NOT_APPLIED && status >= StatusCodes.INTERNAL_SERVER_ERROR;
         this.hint = hint;
-    }
-
-    private static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public int status() {

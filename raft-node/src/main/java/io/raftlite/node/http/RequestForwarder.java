@@ -6,7 +6,8 @@ import io.raftlite.http.Security;
 import io.raftlite.node.http.TargetMonitor.Health;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.threads.Lazy;
-import io.raftlite.protocol.Forwarding;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ApiRoute.Trait;
 import io.raftlite.protocol.GroupPath;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -25,6 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import okhttp3.ConnectionPool;
 import okhttp3.HttpUrl;
@@ -50,13 +52,12 @@ import org.xnio.IoUtils;
  * The target authenticates the client itself, and decides what it may do.
  */
 public final class RequestForwarder implements AutoCloseable {
-
     /** How long the probe of a node nearby may take. */
     public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Logger logger = LoggerFactory.getLogger(RequestForwarder.class);
 
-    private static final String PREFIX = Forwarding.PATH;
+    private static final String PREFIX = ApiRoute.FORWARD.prefix();
     private static final String NO_HOP = "false";
     private static final String LEADER_HOP = "leader";
 
@@ -64,15 +65,13 @@ public final class RequestForwarder implements AutoCloseable {
 
     /** The paths for clients. A forwarded request has this node's certificate, so it must never reach a path for members. */
     private static final Pattern OF_CLIENTS =
-            Pattern.compile("/(api/v1/(?!forward/).*|submit|status|groups|livez|readyz|metrics)");
+            Pattern.compile("(?!" + PREFIX + ")" + ApiRoute.V1 + ".*|/status|" + paths(Trait.FORWARDED_TO_NODE));
 
     /** The paths at which every node of a group responds alike. Others, such as the status, are about the node that is asked. */
-    private static final Pattern OF_GROUP =
-            Pattern.compile("/submit|/api/v1/(kv|compare-and-set|submit-batch|txn|machine"
-                    + "|sessions|leases|locks|watch|export|rights|backup|restore|transfer)(/.*)?");
+    private static final Pattern OF_GROUP = Pattern.compile(paths(Trait.OF_GROUP));
 
     /** Nodes use these paths too, and must learn that the group is not here. Unlike other programs, they send no Accept. */
-    private static final Pattern OF_MEMBERSHIP = Pattern.compile("/api/v1/(cluster|members)(/.*)?");
+    private static final Pattern OF_MEMBERSHIP = Pattern.compile(paths(Trait.OF_MEMBERSHIP));
 
     /** OkHttp would resolve these segments, and send another path than the one that was checked. */
     private static final Pattern DOTS = Pattern.compile("(?i)/(\\.|%2e){1,2}(/|$)");
@@ -205,13 +204,22 @@ public final class RequestForwarder implements AutoCloseable {
         }
     }
 
+    /** Returns a regular expression for the areas of some routes. The target responds to a path there that has no route. */
+    private static String paths(Trait trait) {
+        return ApiRoute.with(trait).stream()
+                .map(ApiRoute::area)
+                .distinct()
+                .map(area -> Pattern.quote(area) + (area.startsWith(ApiRoute.V1) ? "(/.*)?" : ""))
+                .collect(Collectors.joining("|"));
+    }
+
     /** Returns a path, with or without a group, as the target reads it; empty unless it is allowed. */
     private static Optional<String> checked(String path, Pattern allowed) {
         Optional<GroupPath> inGroup = GroupPath.of(path).filter(GroupPath::isWithinGroup);
         String sent = inGroup.map(GroupPath::rest).orElse(path);
         // Without its slash, a lease that lacks its id would be a request for all leases.
         String normalized = RequestPath.normalize(sent).replace("\\", "%5C");
-        String rest = normalized.equals("/api/v1/leases") && sent.endsWith("/") ? normalized + "/" : normalized;
+        String rest = normalized.equals(ApiRoute.LEASES.path()) && sent.endsWith("/") ? normalized + "/" : normalized;
         return allowed.matcher(rest).matches() && !DOTS.matcher(rest).find() && !rest.contains("#")
                 ? Optional.of(
                         inGroup.map(within -> GroupPath.prefix(within.group())).orElse("") + rest)
@@ -276,7 +284,9 @@ public final class RequestForwarder implements AutoCloseable {
 
     /** A group must run, but a port needs only to respond: a node that has halted still reports why. */
     private Health probe(HttpUrl base) {
-        Request request = new Request.Builder().url(base + "livez").build();
+        Request request = new Request.Builder()
+                .url(base + ApiRoute.LIVENESS.path().substring(1))
+                .build();
         try (Response response = probes.get().newCall(request).execute()) {
             if (!response.isSuccessful() && !base.encodedPath().equals("/")) {
                 return Health.DOWN;

@@ -1,13 +1,19 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ApiRoute.Trait;
 import io.undertow.server.HttpServerExchange;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Normalizes the path of a request. */
 public final class RequestPath {
     /** The paths after which the rest is one name. */
-    private static final Pattern NAMES = Pattern.compile("/+api/+v1/+(kv|locks)/");
+    private static final Pattern NAMES = Pattern.compile(ApiRoute.V1.replace("/", "/+")
+            + ApiRoute.with(Trait.REST_IS_NAME).stream()
+                    .map(route -> route.area().substring(ApiRoute.V1.length()))
+                    .collect(Collectors.joining("|", "(", ")/")));
 
     private RequestPath() {}
 
@@ -32,7 +38,7 @@ public final class RequestPath {
     static String normalize(String path) {
         Matcher start = NAMES.matcher(path);
         if (start.lookingAt()) {
-            return "/api/v1/" + start.group(1) + "/"
+            return ApiRoute.V1 + start.group(1) + "/"
                     + path.substring(start.end()).replace("/", "%2F");
         }
         String single = path.contains("//") ? path.replaceAll("/{2,}", "/") : path;

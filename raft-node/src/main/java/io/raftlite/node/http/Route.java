@@ -23,7 +23,7 @@ public record Route(
     public Route {
         if (parameters.contains(Parameter.WAIT) && WaitingRoute.at(path).isEmpty()) {
             throw new IllegalArgumentException(
-                    path + " waits, and must be a WaitingRoute, or it would block forwarding nodes");
+                    path + " waits, and its ApiRoute must say so, or it would block forwarding nodes");
         }
     }
 

@@ -1,49 +1,37 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ApiRoute.Trait;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
- * The routes whose response may wait for as long as a client likes. They are declared here, because a node that forwards a request
- * does not have the routes of its group. {@link Route} refuses a route that takes {@code ?wait=} and is missing.
+ * The routes whose response may wait for as long as a client likes. {@link ApiRoute} marks them, because a node that forwards a request
+ * does not have the routes of its group. {@link Route} refuses a route that takes {@code ?wait=} without such a trait.
  */
-public enum WaitingRoute {
-    QUERY("/api/v1/machine/read", Optional.of(Parameter.INDEX), false),
-    WATCH("/api/v1/watch", Optional.empty(), false),
-    EVENTS("/api/v1/events", Optional.empty(), false),
-    LOCK("/api/v1/locks/{name}", Optional.of(Parameter.WAIT), true);
-
-    private final String path;
-    private final Optional<Parameter> onlyWith;
-    private final boolean mayWrite;
-
-    /** @param onlyWith the parameter without which a request does not wait */
-    WaitingRoute(String path, Optional<Parameter> onlyWith, boolean mayWrite) {
-        this.path = path;
-        this.onlyWith = onlyWith;
-        this.mayWrite = mayWrite;
-    }
-
-    public String path() {
-        return path;
-    }
+record WaitingRoute(ApiRoute route) {
+    private static final List<WaitingRoute> ALL =
+            ApiRoute.with(Trait.WAITS, Trait.WAITS_FOR_INDEX, Trait.WAITS_IF_ASKED).stream()
+                    .map(WaitingRoute::new)
+                    .toList();
 
     /** Returns the route of a path within a group. */
     static Optional<WaitingRoute> at(String asked) {
-        return Stream.of(values())
-                .filter(route -> Route.matches(route.path, asked))
+        return ALL.stream()
+                .filter(waiting -> Route.matches(waiting.route.path(), asked))
                 .findFirst();
     }
 
     /** @param hasParameter tells the parameters of a request by their names */
     boolean waits(Predicate<String> hasParameter) {
-        return onlyWith.map(parameter -> hasParameter.test(parameter.toString()))
-                .orElse(true);
+        return route.has(Trait.WAITS)
+                || (route.has(Trait.WAITS_FOR_INDEX) && hasParameter.test(Parameter.INDEX.toString()))
+                || (route.has(Trait.WAITS_IF_ASKED) && hasParameter.test(Parameter.WAIT.toString()));
     }
 
     /** Returns whether a request may change something. A query does not, although it has a body. */
     boolean mayWrite() {
-        return mayWrite;
+        return route.has(Trait.WAITER_MAY_WRITE);
     }
 }

@@ -3,6 +3,7 @@ package io.raftlite.node.members;
 import io.raftlite.Member;
 import io.raftlite.Status;
 import io.raftlite.node.http.JsonBuilder;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -123,7 +124,7 @@ public final class MemberRegistration {
                             + " to become a member there, start with --join on an empty directory";
                     continue;
                 }
-                node.peers().post(contact + "/api/v1/members", body, TIMEOUT);
+                node.peers().post(contact + ApiRoute.MEMBERS.path(), body, TIMEOUT);
                 if (!isKnown) {
                     logger.info("{} [MEMBER] is recorded in the cluster with the address {}", node.name(), address);
                 }

@@ -14,6 +14,7 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.JsonTree;
 import io.raftlite.node.threads.Lazy;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.RecordJson;
@@ -150,17 +151,20 @@ public final class PeerApiClient implements AutoCloseable {
     PeerReport status(String member, Duration timeout) throws IOException {
         long now = System.nanoTime();
         return new PeerReport(
-                member, true, RecordJson.read(StatusResponse.class, get(member + StatusResponse.PATH, timeout)), now);
+                member,
+                true,
+                RecordJson.read(StatusResponse.class, get(member + ApiRoute.STATUS.path(), timeout)),
+                now);
     }
 
     /** Like {@link #status(String)}, but returns the JSON as the member has sent it. */
     public String statusText(String member) throws IOException {
-        return get(member + StatusResponse.PATH, STATUS_TIMEOUT).toString();
+        return get(member + ApiRoute.STATUS.path(), STATUS_TIMEOUT).toString();
     }
 
     /** Asks the node of a member for its copy of the catalog. */
     public CatalogResponse catalog(String member, Duration timeout) throws IOException {
-        JsonObject json = get(Addresses.port(member) + CatalogResponse.PATH, timeout);
+        JsonObject json = get(Addresses.port(member) + ApiRoute.CATALOG.path(), timeout);
         // Read leniently, any other object would say that all groups were deleted.
         if (!json.has("groups")) {
             throw new IOException("its response is not a catalog");

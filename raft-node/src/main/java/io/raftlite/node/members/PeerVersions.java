@@ -4,6 +4,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.Problem;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
@@ -115,7 +116,7 @@ public final class PeerVersions {
             return status.isFromNode() ? List.of(new Group("", status.id(), status.versions())) : List.of();
         }
         try {
-            String url = port + VersionsResponse.PATH + String.join(",", groups);
+            String url = port + ApiRoute.VERSIONS.prefix() + String.join(",", groups);
             return RecordJson.read(VersionsResponse.class, peers.get(url, PeerApiClient.STATUS_TIMEOUT))
                     .groups();
         } catch (PeerApiClient.RefusedException refused) {

@@ -13,6 +13,7 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.GroupDecision.Outcome;
 import io.raftlite.node.storage.ClusterId;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,13 +33,6 @@ import java.util.stream.Stream;
 
 /** Executes {@code raft-client recover} at any survivor, without a leader. Its methods block, and each can be repeated. */
 public final class RecoveryCoordinator {
-
-    /** The route of an operator. */
-    public static final String PATH = "/api/v1/recover";
-
-    /** The route at which a survivor reports, and takes a plan. */
-    public static final String SURVIVOR_PATH = "/api/v1/recovery";
-
     private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(10);
     private static final String FORM = "the body must be like {\"lost\":[\"A\",\"B\"],\"confirm\":true}";
 
@@ -74,9 +68,13 @@ public final class RecoveryCoordinator {
     /** Returns the routes, which are at the port itself, and are never forwarded. */
     public List<Route> routes(ResponseContext context) {
         return List.of(
-                route("POST", PATH, this::recover, context),
-                route("GET", SURVIVOR_PATH, request -> Packed.json(SurvivorReport.class, self.report()), context),
-                route("POST", SURVIVOR_PATH, this::take, context));
+                route("POST", ApiRoute.RECOVER.path(), this::recover, context),
+                route(
+                        "GET",
+                        ApiRoute.RECOVERY.path(),
+                        request -> Packed.json(SurvivorReport.class, self.report()),
+                        context),
+                route("POST", ApiRoute.RECOVERY.path(), this::take, context));
     }
 
     private interface Handler {
@@ -105,7 +103,7 @@ public final class RecoveryCoordinator {
     }
 
     private JsonBuilder take(ApiRequest request) throws IOException {
-        String form = "the body must be a plan that " + PATH + " has made";
+        String form = "the body must be a plan that " + ApiRoute.RECOVER.path() + " has made";
         String packed = JsonBody.parse(request.body(), form, Map.of(Packed.FIELD, JsonBody.Kind.TEXT))
                 .requireText(Packed.FIELD);
         StagedPlan plan;
@@ -173,7 +171,7 @@ public final class RecoveryCoordinator {
         for (SurvivorReport survivor : plan.survey.reports()) {
             try {
                 if (survivor.isDurable()) {
-                    peers.post(survivor.self().port() + SURVIVOR_PATH, body, STAGE_TIMEOUT);
+                    peers.post(survivor.self().port() + ApiRoute.RECOVERY.path(), body, STAGE_TIMEOUT);
                 }
             } catch (IOException failure) {
                 String reason = failure instanceof PeerApiClient.RefusedException refused

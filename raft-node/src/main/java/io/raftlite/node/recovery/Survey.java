@@ -8,6 +8,7 @@ import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.SurvivorReport.Node;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,6 @@ import org.slf4j.LoggerFactory;
 
 /** The reports of all nodes that respond. Each report may name further nodes, which are asked too. */
 public final class Survey {
-
     private static final Logger logger = LoggerFactory.getLogger(Survey.class);
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -82,8 +82,8 @@ public final class Survey {
 
     private static Response ask(Node node, Duration timeout, PeerApiClient peers) {
         try {
-            JsonElement packed = peers.get(node.port() + RecoveryCoordinator.SURVIVOR_PATH, timeout)
-                    .get(Packed.FIELD);
+            JsonElement packed =
+                    peers.get(node.port() + ApiRoute.RECOVERY.path(), timeout).get(Packed.FIELD);
             SurvivorReport report =
                     Packed.read(SurvivorReport.class, packed instanceof JsonPrimitive text ? text.getAsString() : "");
             // Another node may have the address by now.

@@ -15,9 +15,10 @@ import io.raftlite.node.http.JsonTree;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.routing.RoutingClient.Received;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.SessionWindow;
-import io.raftlite.protocol.UpgradeResponse;
 import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
@@ -37,13 +38,10 @@ import okhttp3.Request;
  * @param address that of the group at its node
  */
 record RemoteTarget(Supplier<RoutingClient> client, String address) implements Target {
-    private static final String SUBMIT = "/api/v1/machine/submit";
-    private static final String READ = "/api/v1/machine/read";
-
     @Override
     public CompletableFuture<Session> register() {
         return client.get()
-                .send(post("/api/v1/sessions", ByteBuffer.allocate(0)))
+                .send(post(ApiRoute.SESSIONS.path(), ByteBuffer.allocate(0)))
                 .thenApply(response -> new Session(
                         json(body(response)).get("session").getAsLong(),
                         response.header(ResponseContext.INCARNATION_HEADER)));
@@ -58,7 +56,7 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
                     CommandFrames.command(command.command()),
                     new SessionWindow.Position(origin.session(), origin.sequence(), origin.seen())));
         }
-        Request.Builder request = post(SUBMIT, ByteBuffer.wrap(frames.toByteArray()))
+        Request.Builder request = post(ApiRoute.MACHINE_SUBMIT.path(), ByteBuffer.wrap(frames.toByteArray()))
                 .header("Content-Type", CommandFrames.CONTENT_TYPE)
                 .header(ResponseContext.INCARNATION_HEADER, session.incarnation());
         return client.get().send(request).thenApply(response -> {
@@ -79,20 +77,22 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
     @Override
     public CompletableFuture<Applied> submit(ByteBuffer command, Origin.Keyed key) {
         return client.get()
-                .send(post(SUBMIT, command).header(ApiRequest.IDEMPOTENCY_KEY, key.key()))
+                .send(post(ApiRoute.MACHINE_SUBMIT.path(), command).header(ApiRequest.IDEMPOTENCY_KEY, key.key()))
                 .thenApply(this::applied);
     }
 
     @Override
     public CompletableFuture<Applied> read(ByteBuffer query) {
-        return client.get().query(post(READ, query), address).thenApply(this::applied);
+        return client.get()
+                .query(post(ApiRoute.MACHINE_READ.path(), query), address)
+                .thenApply(this::applied);
     }
 
     @Override
     public CompletableFuture<Applied> poll(ByteBuffer query, long index, Duration left) {
         Duration wait = Durations.min(left, ConditionWait.HTTP_POLL);
-        CompletableFuture<Received> poll =
-                client.get().poll(post(READ + ConditionWait.parameters(index, wait), query), wait);
+        CompletableFuture<Received> poll = client.get()
+                .poll(post(ApiRoute.MACHINE_READ.path() + ConditionWait.parameters(index, wait), query), wait);
         return ConditionWait.canceling(poll, poll.thenApply(this::applied));
     }
 
@@ -100,7 +100,7 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
     @Override
     public CompletableFuture<Integer> commonVersion() {
         return client.get()
-                .send(client.get().request(address + "/api/v1/machine/version"))
+                .send(client.get().request(address + ApiRoute.MACHINE_VERSION.path()))
                 .thenApply(response -> response.status() == Problem.NO_SUCH_PATH.status()
                         ? 1
                         : json(body(response)).get("commonVersion").getAsInt());
@@ -110,7 +110,7 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
     public CompletableFuture<Void> raiseVersion(int version) {
         ByteBuffer request = StandardCharsets.UTF_8.encode(
                 new JsonBuilder().put("to", version).toString());
-        return client.get().send(post(UpgradeResponse.PATH, request)).thenAccept(response -> {
+        return client.get().send(post(ApiRoute.UPGRADE.path(), request)).thenAccept(response -> {
             if (response.status() == Problem.NO_SUCH_PATH.status()) {
                 throw new Rejected(
                         Rejected.Reason.CONFLICT,
@@ -149,16 +149,19 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
     private RaftException reason(JsonObject problem) {
         String detail = text(problem, "detail");
         return switch (text(problem, "code")) {
-            case "not-leader", "no-leader", "node-stopping" -> new RaftException.NotLeader(NodeId.NONE);
-            case "overloaded", "disk-full", "memory-full" -> new RaftException.Overloaded(detail);
-            case "invalid-command" -> new Rejected(detail);
-            case "too-large" -> new Rejected(Rejected.Reason.TOO_LARGE, detail);
-            case "conflict" -> new Rejected(Rejected.Reason.CONFLICT, detail);
-            case "already-seen" -> new Rejected(Rejected.Reason.ALREADY_SEEN, detail);
-            case "session-expired", "cluster-replaced" -> new Rejected(Rejected.Reason.SESSION_EXPIRED, detail);
-            case "restored" -> Rejected.beforeRestore(detail);
-            case "no-such-path" -> RoutingContext.refusalOfStore();
-            case "unauthorized" ->
+            case ErrorCodes.NOT_LEADER, ErrorCodes.NO_LEADER, ErrorCodes.NODE_STOPPING ->
+                new RaftException.NotLeader(NodeId.NONE);
+            case ErrorCodes.OVERLOADED, ErrorCodes.DISK_FULL, ErrorCodes.MEMORY_FULL ->
+                new RaftException.Overloaded(detail);
+            case ErrorCodes.INVALID_COMMAND -> new Rejected(detail);
+            case ErrorCodes.TOO_LARGE -> new Rejected(Rejected.Reason.TOO_LARGE, detail);
+            case ErrorCodes.CONFLICT -> new Rejected(Rejected.Reason.CONFLICT, detail);
+            case ErrorCodes.ALREADY_SEEN -> new Rejected(Rejected.Reason.ALREADY_SEEN, detail);
+            case ErrorCodes.SESSION_EXPIRED, ErrorCodes.CLUSTER_REPLACED ->
+                new Rejected(Rejected.Reason.SESSION_EXPIRED, detail);
+            case ErrorCodes.RESTORED -> Rejected.beforeRestore(detail);
+            case ErrorCodes.NO_SUCH_PATH -> RoutingContext.refusalOfStore();
+            case ErrorCodes.UNAUTHORIZED ->
                 new Rejected(address + " does not take this node for a member; give all nodes the same file of tokens");
             default ->
                 text(problem, "outcome").equals(Problem.Outcome.NOT_APPLIED.toString())

@@ -8,6 +8,7 @@ import io.raftlite.http.Security;
 import io.raftlite.node.access.MemberCredentials;
 import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.http.JsonTree;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.Forwarding;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
@@ -124,7 +125,7 @@ public final class RoutingClient implements AutoCloseable {
                     .executorService()
                     .execute(() -> response.completeExceptionally(
                             new RaftException.OutcomeUnknown(address + " did not respond in time"))));
-            var unused = send(polls, request(address + StatusResponse.PATH), third)
+            var unused = send(polls, request(address + ApiRoute.STATUS.path()), third)
                     .thenAccept(status -> {
                         if (status.read(StatusResponse.class).runsQueryWithin(System.nanoTime() - sentNanos)
                                 && expiry.cancel(false)) {
@@ -164,7 +165,7 @@ public final class RoutingClient implements AutoCloseable {
                 request.build()
                         .url()
                         .newBuilder()
-                        .encodedPath("/livez")
+                        .encodedPath(ApiRoute.LIVENESS.path())
                         .query(null)
                         .build(),
                 response);

@@ -11,6 +11,7 @@ import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.protocol.ApiRoute;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +37,8 @@ final class KeyValueRoutes {
         Watches watches = new Watches(node, machine.history(), machine.budgets().watches());
         machine.countWatchers(watches::count);
         return Stream.of(
-                        List.of(new Route(Permission.READ, "GET", "/", KeyValueRoutes::index)),
-                        List.of(new Route(Permission.READ, "GET", "/api/v1/rights", KeyValueRoutes::rights)),
+                        List.of(new Route(Permission.READ, "GET", ApiRoute.INDEX.path(), KeyValueRoutes::index)),
+                        List.of(new Route(Permission.READ, "GET", ApiRoute.RIGHTS.path(), KeyValueRoutes::rights)),
                         new StoreHandlers(gateway, writes, machine::countRead).routes(),
                         new ListingHandlers(gateway, machine.views()).routes(),
                         new RestoreHandlers(gateway, machine).routes(),

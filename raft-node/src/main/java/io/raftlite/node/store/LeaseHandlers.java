@@ -13,6 +13,7 @@ import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -53,17 +54,17 @@ final class LeaseHandlers {
 
     List<Route> routes() {
         return List.of(
-                new Route(Permission.ADMIN, "GET", "/api/v1/leases", this::unused, Parameter.IDLE),
+                new Route(Permission.ADMIN, "GET", ApiRoute.LEASES.path(), this::unused, Parameter.IDLE),
                 new Route(
                         Permission.ADMIN,
                         "DELETE",
-                        "/api/v1/leases",
+                        ApiRoute.LEASES.path(),
                         this::endUnused,
                         Parameter.IDLE,
                         Parameter.FORWARD),
-                new Route(Permission.WRITE, "POST", "/api/v1/leases", this::open, Parameter.FORWARD),
-                new Route(Permission.WRITE, "POST", "/api/v1/leases/renew", this::renew, Parameter.FORWARD),
-                new Route(Permission.WRITE, "DELETE", "/api/v1/leases/{lease}", this::end, Parameter.FORWARD));
+                new Route(Permission.WRITE, "POST", ApiRoute.LEASES.path(), this::open, Parameter.FORWARD),
+                new Route(Permission.WRITE, "POST", ApiRoute.RENEW_LEASES.path(), this::renew, Parameter.FORWARD),
+                new Route(Permission.WRITE, "DELETE", ApiRoute.LEASE.path(), this::end, Parameter.FORWARD));
     }
 
     private CompletableFuture<ApiResponse> open(ApiRequest request) {

@@ -23,6 +23,7 @@ import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Page;
 import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreView;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ExportWriter;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -56,7 +57,7 @@ final class ListingHandlers {
                 new Route(
                         Permission.READ,
                         "GET",
-                        "/api/v1/kv",
+                        ApiRoute.KEYS.path(),
                         this::list,
                         PREFIX,
                         AFTER_KEY,
@@ -68,7 +69,7 @@ final class ListingHandlers {
                         BINARY,
                         CONSISTENCY,
                         MIN_INDEX),
-                new Route(Permission.READ, "GET", ExportWriter.PATH, this::export, PREFIX));
+                new Route(Permission.READ, "GET", ApiRoute.EXPORT.path(), this::export, PREFIX));
     }
 
     private CompletableFuture<ApiResponse> list(ApiRequest request) {

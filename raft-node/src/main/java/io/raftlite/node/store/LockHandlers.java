@@ -13,12 +13,12 @@ import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.kv.Command;
 import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.WaiterQuery;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
@@ -49,8 +49,6 @@ import java.util.function.Function;
  */
 final class LockHandlers {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
-
-    private static final String PATH = WaitingRoute.LOCK.path();
 
     private final Gateway gateway;
     private final StoreWrites writes;
@@ -90,15 +88,15 @@ final class LockHandlers {
         return List.of(
                 acquireRoute("POST", StoreHandlers::text),
                 acquireRoute("PUT", StoreHandlers::jsonText),
-                new Route(Permission.WRITE, "GET", PATH, this::await, Parameter.WAIT),
-                new Route(Permission.WRITE, "DELETE", PATH, this::release, Parameter.FORWARD));
+                new Route(Permission.WRITE, "GET", ApiRoute.LOCK.path(), this::await, Parameter.WAIT),
+                new Route(Permission.WRITE, "DELETE", ApiRoute.LOCK.path(), this::release, Parameter.FORWARD));
     }
 
     private Route acquireRoute(String method, Function<ApiRequest, String> text) {
         return new Route(
                 Permission.WRITE,
                 method,
-                PATH,
+                ApiRoute.LOCK.path(),
                 request -> acquire(request, text),
                 Parameter.LEASE,
                 Parameter.WAIT,

@@ -22,6 +22,7 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.kv.Page;
 import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreReplacement;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class RestoreHandlers {
     List<Route> routes() {
         List<Parameter> force = List.of(Parameter.FORCE);
         return List.of(new Route(
-                Permission.ADMIN, "POST", "/api/v1/restore", force, Optional.of(this::refusal), this::restore));
+                Permission.ADMIN, "POST", ApiRoute.RESTORE.path(), force, Optional.of(this::refusal), this::restore));
     }
 
     /** Returns a redirect or an error if this node does not lead, so that the client does not upload in vain. */

@@ -27,6 +27,7 @@ import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.Utf8;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Step;
@@ -83,11 +84,13 @@ final class StoreHandlers {
     }
 
     List<Route> routes() {
-        String key = "/api/v1/kv/{key}";
+        String key = ApiRoute.KEY.path();
         return List.of(
                 // Commands that change something need more permissions, which are checked for each command.
-                new Route(Permission.READ, "POST", "/submit", this::submit, FORWARD, CONSISTENCY, MIN_INDEX),
-                new Route(Permission.READ, "POST", "/api/v1/submit-batch", this::submitBatch, FORWARD, CONSISTENCY),
+                new Route(
+                        Permission.READ, "POST", ApiRoute.SUBMIT.path(), this::submit, FORWARD, CONSISTENCY, MIN_INDEX),
+                new Route(
+                        Permission.READ, "POST", ApiRoute.SUBMIT_BATCH.path(), this::submitBatch, FORWARD, CONSISTENCY),
                 new Route(Permission.READ, "GET", key, this::getKey, RAW, BINARY, CONDITION, CONSISTENCY, MIN_INDEX),
                 new Route(
                         Permission.WRITE,
@@ -109,7 +112,7 @@ final class StoreHandlers {
                         CONDITION,
                         FORWARD),
                 new Route(Permission.WRITE, "DELETE", key, this::deleteKey, CONDITION, FORWARD),
-                new Route(Permission.WRITE, "POST", "/api/v1/compare-and-set", this::compareAndSet, FORWARD));
+                new Route(Permission.WRITE, "POST", ApiRoute.COMPARE_AND_SET.path(), this::compareAndSet, FORWARD));
     }
 
     private CompletableFuture<ApiResponse> submitBatch(ApiRequest request) {

@@ -11,6 +11,7 @@ import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Step;
@@ -34,8 +35,13 @@ final class TransactionHandlers {
 
     List<Route> routes() {
         // A transaction that changes something needs more permissions, which are checked for each one.
-        return List.of(
-                new Route(Permission.READ, "POST", "/api/v1/txn", this::submit, Parameter.BINARY, Parameter.FORWARD));
+        return List.of(new Route(
+                Permission.READ,
+                "POST",
+                ApiRoute.TRANSACTION.path(),
+                this::submit,
+                Parameter.BINARY,
+                Parameter.FORWARD));
     }
 
     private CompletableFuture<ApiResponse> submit(ApiRequest request) {

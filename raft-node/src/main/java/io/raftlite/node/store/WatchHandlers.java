@@ -15,9 +15,9 @@ import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.ServerSentEventStream;
-import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.Content;
 import io.raftlite.replica.Consistency;
 import java.time.Duration;
@@ -78,7 +78,7 @@ final class WatchHandlers {
         return List.of(new Route(
                 Permission.READ,
                 "GET",
-                WaitingRoute.WATCH.path(),
+                ApiRoute.WATCH.path(),
                 this::watch,
                 Parameter.KEY,
                 Parameter.PREFIX,
