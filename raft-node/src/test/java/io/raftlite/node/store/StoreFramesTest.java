@@ -47,6 +47,7 @@ class StoreFramesTest {
                         List.of(URI.create("http://localhost:" + node.config().port())))
                 .sessions(sessions)
                 .timeout(Duration.ofMinutes(1))
+                .attemptTimeout(Duration.ofMinutes(1))
                 .build();
     }
 
