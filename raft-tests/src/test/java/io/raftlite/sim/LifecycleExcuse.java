@@ -193,7 +193,7 @@ enum LifecycleExcuse {
     HALT_ON_DAMAGED_DISK,
 
     /**
-     * A sole founder, or one with {@code --restore}, has had another disk; a sole founder is rolled back to before it knew the id
+     * A sole founder, or one with {@code --restore}, has had another disk, or is rolled back to before it knew the id
      * of its log; or a node has a database, and a group with two logs.
      *
      * <p>Excused: a halt, or a refused start.

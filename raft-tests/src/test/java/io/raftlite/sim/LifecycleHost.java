@@ -232,13 +232,13 @@ final class LifecycleHost implements SimMachine {
      * replaced disk, its image is from before it knew the id of that log, or a received database is all that it has of the first log.
      */
     private boolean mayHaveSecondLog() {
-        boolean foundsAlone = run.initialBackup().isPresent()
-                || ownBackup.isPresent()
+        boolean restores = run.initialBackup().isPresent() || ownBackup.isPresent();
+        boolean foundsAlone = restores
                 || copies.values().stream().anyMatch(copy -> copy.isFounder && copy.group.founders.size() == 1);
         boolean lacksLogId = copies.values().stream()
                 .anyMatch(copy -> copy.isOld
                         && copy.isFounder
-                        && copy.group.founders.size() == 1
+                        && (copy.group.founders.size() == 1 || (restores && contact == null))
                         && copy.status.logId() != copy.group.firstLog());
         return (contact == null && foundsAlone && hasReplacedDisk())
                 || lacksLogId
