@@ -23,7 +23,7 @@ final class LifecycleMutants {
             Map.entry("a removed node keeps its deleted groups", 59L),
             Map.entry("a name is used again while its deleted group may serve", 37L),
             Map.entry("a report brings a deleted group back", 221L),
-            Map.entry("a lost majority returns without asking", 71L),
+            Map.entry("a lost majority returns without asking", 106L),
             Map.entry("a stored plan does not isolate its survivor", 22L),
             Map.entry("a survivor does not ask the lost nodes again", 22L),
             Map.entry("a majority of the survivors elects the first leader", 802L),
