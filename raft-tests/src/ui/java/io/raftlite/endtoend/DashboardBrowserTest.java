@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -126,7 +127,12 @@ class DashboardBrowserTest {
         button(page, "Back to now").click();
         page.getByLabel("Filter the events by text").fill("");
         assertThat(verdict(page)).hasText(HEALTHY);
+        IntSupplier lastIndex = () -> (int)
+                page.evaluate(
+                        "Math.max(...[...document.querySelectorAll('#log-head th')].map(head => Number(head.textContent) || 0))");
+        int before = lastIndex.getAsInt();
         submitVisits(next);
+        page.waitForCondition(() -> lastIndex.getAsInt() >= before + 5);
         page.waitForCondition(() -> page.evaluate("new Set([...document.querySelectorAll('#log-body tr')]"
                         + ".map(row => [...row.querySelectorAll('td')].map(cell => cell.textContent).join())).size")
                 .equals(1));
