@@ -66,7 +66,7 @@ public final class Lease implements AutoCloseable {
                 return false;
             }
         }
-        return state.isAlive(System.nanoTime());
+        return !leases.isClientClosed() && state.isAlive(System.nanoTime());
     }
 
     /**

@@ -189,7 +189,7 @@ final class LeaseRenewer {
         List<LeaseState> lost = new ArrayList<>();
         List<LeaseState> due = new ArrayList<>();
         synchronized (this) {
-            if (!isTimed || wakeNanos != timerNanos || cluster.caller().isClosed()) {
+            if (!isTimed || wakeNanos != timerNanos || isClientClosed()) {
                 return;
             }
             isTimed = false;
@@ -360,9 +360,7 @@ final class LeaseRenewer {
         synchronized (this) {
             lease.users.remove(user);
             lease.usedUntil(System.nanoTime());
-            if (lease.isShared()
-                    || !all.remove(lease.id(), lease)
-                    || cluster.caller().isClosed()) {
+            if (lease.isShared() || !all.remove(lease.id(), lease) || isClientClosed()) {
                 return CompletableFuture.completedFuture(null);
             }
         }
@@ -394,6 +392,11 @@ final class LeaseRenewer {
     private synchronized List<LeaseState> left() {
         isClosing = true;
         return List.copyOf(all.values());
+    }
+
+    /** Returns whether the leases are lost for that reason. {@link #close} reports it later, on another thread. */
+    boolean isClientClosed() {
+        return cluster.caller().isClosed();
     }
 
     /** Notifies all users that their leases are lost. Call it after the caller is closed. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +82,22 @@ class LostLeaseTest {
             }
 
             assertThat(leadsAtStart.join()).isTrue();
+        }
+    }
+
+    @Test
+    void a_lease_ends_with_its_client_before_its_listeners_run() {
+        Lease lease = client.lease(Duration.ofMinutes(5));
+        assertThat(client.takePlace("jobs", "", lease, Duration.ofMinutes(1))
+                        .first()
+                        .join())
+                .isEqualTo(41);
+
+        // The monitor holds back the thread that reports the loss.
+        synchronized (lease) {
+            client.close();
+
+            assertThat(lease.isAlive()).isFalse();
         }
     }
 }
