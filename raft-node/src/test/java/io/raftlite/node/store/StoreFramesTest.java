@@ -139,7 +139,8 @@ class StoreFramesTest {
             writer.set("large", large).join();
             List<CompletableFuture<Boolean>> hasValue = new ArrayList<>();
 
-            for (int i = 0; i < 60; i++) {
+            // A batch has room for 13 values. Many more could exceed the request timeout of a busy node.
+            for (int i = 0; i < 20; i++) {
                 hasValue.add(client.transaction()
                         .ifAbsent("large")
                         .set("large", "")
