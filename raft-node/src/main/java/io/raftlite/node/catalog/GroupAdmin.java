@@ -457,10 +457,15 @@ public final class GroupAdmin {
      */
     private CompletableFuture<Catalog.State> read(long deadlineNanos) {
         return catalog.read()
-                .exceptionallyCompose(failure -> Calls.reason(failure) instanceof RaftException.NotLeader
-                                && catalog.nanoTime() - deadlineNanos < 0
-                        ? catalog.await(state -> false, RETRY_PAUSE).thenCompose(state -> read(deadlineNanos))
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(
+                        failure -> isTransient(Calls.reason(failure)) && catalog.nanoTime() - deadlineNanos < 0
+                                ? catalog.await(state -> false, RETRY_PAUSE).thenCompose(state -> read(deadlineNanos))
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** A read that expires in its queue just as a leader appears counts as overloaded. */
+    private static boolean isTransient(RaftException reason) {
+        return reason instanceof RaftException.NotLeader || reason instanceof RaftException.Overloaded;
     }
 
     /** Nodes report their names, and leaders their members, with a delay. Waits briefly for a missing report, and reads again. */

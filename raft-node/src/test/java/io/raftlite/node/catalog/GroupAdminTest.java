@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
+import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status;
 import io.raftlite.node.calls.FakeCallContext;
@@ -153,5 +154,14 @@ class GroupAdminTest {
 
         assertThatThrownBy(move::join).hasMessageContaining("created anew");
         assertThat(catalog.submitted).isEmpty();
+    }
+
+    @Test
+    void a_read_that_expires_just_as_a_leader_appears_is_repeated() {
+        CompletableFuture<Boolean> delete = admin.delete("orders", WAIT);
+
+        catalog.firstRead.completeExceptionally(new RaftException.Overloaded("it was still queued"));
+
+        assertThat(delete).isCompletedWithValue(true);
     }
 }
