@@ -128,6 +128,8 @@ class GroupKindsTest {
                     return new Sum();
                 })
                 .start();
+        // A create that does not wait needs a catalog that has its leader already.
+        create("first");
 
         assertThat(node.create("bad1", "sum", Set.of(), Duration.ZERO).get()).isFalse();
         assertThat(node.create("bad2", "sum", Set.of(), Duration.ZERO).get()).isFalse();
@@ -135,7 +137,7 @@ class GroupKindsTest {
         remove("bad1");
         isBroken.set(false);
 
-        await().atMost(WAIT).untilAsserted(() -> assertThat(node.groups()).containsOnlyKeys("bad2", "orders"));
+        await().atMost(WAIT).untilAsserted(() -> assertThat(node.groups()).containsOnlyKeys("first", "bad2", "orders"));
     }
 
     @Test

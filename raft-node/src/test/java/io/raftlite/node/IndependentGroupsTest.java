@@ -122,8 +122,9 @@ class IndependentGroupsTest {
 
     private void createSlowly(String name) throws Exception {
         slow = name;
-        node.create(name, "sum", Set.of(), Duration.ZERO).get(1, MINUTES);
-        isOpening.await();
+        // The result waits for the group. Without a wait, the create could fail before the catalog's first election.
+        var unused = node.create(name, "sum", Set.of(), WAIT);
+        assertThat(isOpening.await(1, MINUTES)).isTrue();
     }
 
     private long add(String name, long number) throws Exception {
