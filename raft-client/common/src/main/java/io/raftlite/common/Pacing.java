@@ -52,4 +52,12 @@ public final class Pacing {
     public long spacingNanos() {
         return spacingNanos;
     }
+
+    /**
+     * Like {@link #spacingNanos()}, for a sender whose other queues have batches in flight too. It is {@link #NEVER} once all together have twice
+     * the batches of a round: the receiver is busy without any overlap.
+     */
+    public long spacingNanos(int inFlight) {
+        return inFlight < 2 * usualNanos / spacingNanos ? spacingNanos : NEVER;
+    }
 }

@@ -40,4 +40,14 @@ class PacingTest {
 
         assertThat(spacingAfter(1, 2_000_000)).isLessThan(10_000_000);
     }
+
+    @Test
+    void many_queues_overlap_their_batches_at_a_distance_but_not_at_a_busy_node() {
+        spacingAfter(1, 40_000);
+        assertThat(pacing.spacingNanos(25)).isEqualTo(1_250_000);
+
+        long busy = spacingAfter(20, 70_000);
+        assertThat(pacing.spacingNanos(2)).isEqualTo(busy).isLessThan(35_000_000);
+        assertThat(pacing.spacingNanos(25)).isEqualTo(Pacing.NEVER);
+    }
 }

@@ -21,7 +21,7 @@ final class SendWindow {
     }
 
     long spacingNanos() {
-        return pacing.spacingNanos();
+        return pacing.spacingNanos(inFlight);
     }
 
     /** Counts a batch, and returns the bytes that are in flight with it. */
