@@ -12,8 +12,11 @@ final class CommitNotice {
     private static final long BUSY_WAIT_NANOS = 5_000_000;
     private static final int QUEUEING_FACTOR = 4;
 
-    /** From this count on, the next append is expected. The count goes one higher, so that a single late append changes nothing. */
+    /** From this count on, the next append is expected. */
     private static final int BUSY_APPENDS = 2;
+
+    /** The count goes higher, because among random arrivals several in a row are often late. */
+    private static final int MAX_APPENDS = 8;
 
     private final Server server;
     private Pacing pacing = new Pacing();
@@ -28,7 +31,7 @@ final class CommitNotice {
     /** The time of the first commit since the last append; {@link #NEVER} if there was none. */
     private long committedNanos = NEVER;
 
-    /** Rises with each append that follows a commit within the busy wait, and falls with each later one. */
+    /** Rises with each append that follows a commit within the busy wait, and falls with each such wait that passes without one. */
     private int promptAppends;
 
     private long deadlineNanos = NEVER;
@@ -102,9 +105,10 @@ final class CommitNotice {
                 timedNanos = now;
             }
             if (committedNanos != NEVER) {
-                promptAppends = now - committedNanos < busyWaitNanos()
-                        ? Math.min(BUSY_APPENDS + 1, promptAppends + 1)
-                        : Math.max(0, promptAppends - 1);
+                long waits = (now - committedNanos) / busyWaitNanos();
+                promptAppends = waits == 0
+                        ? Math.min(MAX_APPENDS, promptAppends + 1)
+                        : (int) Math.max(0, promptAppends - waits);
                 committedNanos = NEVER;
             }
         }

@@ -72,6 +72,30 @@ class RoundTripsTest {
                 .isEqualTo(server("A").status().lastIndex());
     }
 
+    @Test
+    void a_few_late_writes_of_a_busy_caller_cause_no_notice_for_the_prompt_ones() {
+        start(3);
+        request(10, TRIP + 3 * MILLI, this::write);
+        request(3, TRIP + 6 * MILLI, this::write);
+        emptyAppends = 0;
+
+        request(5, TRIP + 3 * MILLI, this::write);
+
+        assertThat(emptyAppends).isZero();
+    }
+
+    @Test
+    void the_first_write_after_a_pause_of_a_busy_caller_is_a_lone_one() {
+        start(3);
+        request(10, TRIP + 3 * MILLI, this::write);
+        run(2 * TRIP);
+        emptyAppends = 0;
+
+        request(1, TRIP + MILLI, this::write);
+
+        assertThat(emptyAppends).isEqualTo(2);
+    }
+
     private void assertTrips(int trips) {
         run(5 * TRIP);
         assertThat(begun).isEmpty();
