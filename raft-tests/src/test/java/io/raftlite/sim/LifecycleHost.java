@@ -8,6 +8,7 @@ import io.raftlite.http.Links;
 import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.catalog.CatalogCommand;
+import io.raftlite.node.engine.EngineBootstrap;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.MemoryVolume;
 import io.undertow.server.HttpHandler;
@@ -20,12 +21,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A machine of a {@link LifecycleRun}, with a service manager that restarts its {@link LifecycleProgram}. */
 final class LifecycleHost implements SimMachine {
@@ -218,7 +221,7 @@ final class LifecycleHost implements SimMachine {
                 || run.excuse(
                         LifecycleExcuse.HALT_OF_LOST_NODE,
                         isLost || copies.values().stream().anyMatch(GroupCopy::isLost))
-                || run.excuse(LifecycleExcuse.HALT_ON_REPLACED_DISK, mayHaveSecondLog())
+                || run.excuse(LifecycleExcuse.HALT_ON_REPLACED_DISK, mayHaveSecondLog(cause))
                 || run.excuse(
                         LifecycleExcuse.UNRECORDED_FOUNDER,
                         copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog()))
@@ -231,14 +234,16 @@ final class LifecycleHost implements SimMachine {
      * Returns whether this node may find that its data is not that of its cluster. It has founded a log alone or from a backup on a
      * replaced disk, its image is from before it knew the id of that log, or a received database is all that it has of the first log.
      */
-    private boolean mayHaveSecondLog() {
+    private boolean mayHaveSecondLog(Throwable cause) {
         boolean restores = run.initialBackup().isPresent() || ownBackup.isPresent();
         boolean foundsAlone = restores
                 || copies.values().stream().anyMatch(copy -> copy.isFounder && copy.group.founders.size() == 1);
+        boolean isSecondLog = Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+                .anyMatch(EngineBootstrap.SecondLogException.class::isInstance);
         boolean lacksLogId = copies.values().stream()
                 .anyMatch(copy -> copy.isOld
                         && copy.isFounder
-                        && (copy.group.founders.size() == 1 || (restores && contact == null))
+                        && (copy.group.founders.size() == 1 || (restores && contact == null && isSecondLog))
                         && copy.status.logId() != copy.group.firstLog());
         return (contact == null && foundsAlone && hasReplacedDisk())
                 || lacksLogId
