@@ -19,9 +19,6 @@ import java.util.function.UnaryOperator;
 /**
  * A simulated cluster with random faults and requests, which all follow from one seed. First there are faults, then the
  * cluster must recover and serve requests.
- *
- * <p>Repeat a run with the same log level: at INFO, a replica sets a timer for its {@code [COMMIT]} lines, which adds
- * events.
  */
 public final class RandomRun {
     /**
