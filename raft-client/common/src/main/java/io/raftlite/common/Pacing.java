@@ -55,9 +55,9 @@ public final class Pacing {
 
     /**
      * Like {@link #spacingNanos()}, for a sender whose other queues have batches in flight too. It is {@link #NEVER} once all together have twice
-     * the batches of a round: the receiver is busy without any overlap.
+     * the batches of a round: the receiver is busy without any overlap. Half the window is always free, because jitter looks like queueing.
      */
     public long spacingNanos(int inFlight) {
-        return inFlight < 2 * usualNanos / spacingNanos ? spacingNanos : NEVER;
+        return inFlight < Math.max(MAX_IN_FLIGHT / 2, 2 * usualNanos / spacingNanos) ? spacingNanos : NEVER;
     }
 }

@@ -50,4 +50,13 @@ class PacingTest {
         assertThat(pacing.spacingNanos(2)).isEqualTo(busy).isLessThan(35_000_000);
         assertThat(pacing.spacingNanos(25)).isEqualTo(Pacing.NEVER);
     }
+
+    @Test
+    void a_few_queues_still_overlap_their_batches_if_the_rounds_vary() {
+        spacingAfter(1, 40_000);
+
+        long spacing = spacingAfter(20, 60_000);
+
+        assertThat(pacing.spacingNanos(12)).isEqualTo(spacing).isLessThan(20_000_000);
+    }
 }
