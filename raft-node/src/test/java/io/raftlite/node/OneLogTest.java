@@ -307,6 +307,8 @@ class OneLogTest {
         for (String node : List.of("C", "B")) {
             remove(node);
         }
+        // B may have led the catalog. Unlike the move, this call waits for its successor.
+        done(nodes.get("A").deleteGroup("unknown", WAIT));
 
         CompletableFuture<Boolean> cancel = nodes.get("A").move("orders", "C", "B", Duration.ZERO);
 
