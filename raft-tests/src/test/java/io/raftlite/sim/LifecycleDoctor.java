@@ -340,7 +340,11 @@ final class LifecycleDoctor {
                     || entry.move().isPresent()
                     || isBeyondRepair(operator.history(entry))
                     || !members.equals(entry.members().addresses().keySet())) {
-                return "an operation does not end: " + entry;
+                return "an operation does not end: " + entry + "; its copies: "
+                        + operator.history(entry).copies.stream()
+                                .filter(GroupCopy::isKept)
+                                .map(copy -> copy.status)
+                                .toList();
             }
             if (run.standby().filter(node -> !members.contains(node.value())).isPresent()) {
                 return "the standby lacks a group: " + entry;

@@ -238,8 +238,9 @@ final class LifecycleHost implements SimMachine {
         boolean restores = run.initialBackup().isPresent() || ownBackup.isPresent();
         boolean foundsAlone = restores
                 || copies.values().stream().anyMatch(copy -> copy.isFounder && copy.group.founders.size() == 1);
-        boolean isSecondLog = Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
-                .anyMatch(EngineBootstrap.SecondLogException.class::isInstance);
+        boolean isSecondLog = hasWrongData()
+                || Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(EngineBootstrap.SecondLogException.class::isInstance);
         boolean lacksLogId = copies.values().stream()
                 .anyMatch(copy -> copy.isOld
                         && copy.isFounder

@@ -68,10 +68,11 @@ final class OldCopyChecker {
         copy.rollBack();
     }
 
-    /** Records a new copy. A catalog in a fork may not know that a group was founded, so the second log is part of that fork. */
+    /** Records a new copy. A catalog in a fork may not know that a group was founded or deleted, so this log is part of that fork. */
     void begins(GroupCopy copy) {
         GroupCopy catalog = copy.host.copy(Catalog.NAME);
-        boolean foundsAgain = copy.isFounder && copy.group.isRunTime && !copy.group.logs.isEmpty();
+        boolean foundsAgain =
+                copy.isFounder && copy.group.isRunTime && (!copy.group.logs.isEmpty() || copy.group.isDeleted);
         if (foundsAgain && catalog != null && catalog.isInFork) {
             copy.isOld = true;
             copy.isInFork = true;
