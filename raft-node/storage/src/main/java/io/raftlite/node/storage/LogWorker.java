@@ -190,16 +190,17 @@ final class LogWorker {
         if (durable < written) {
             writer.sync();
             writer.requireFiles();
-            durable = written;
-            if (full) {
-                clearFull();
-            }
             // This comes before the report, because its receiver may open the snapshot at once.
             for (EntryId base : installing) {
                 snapshots.installed(base);
                 newBase = base.index();
             }
             installing.clear();
+            // Each step above may lack space or a descriptor, and the retry must still reach the report.
+            durable = written;
+            if (full) {
+                clearFull();
+            }
             listener.persisted(durable);
         }
     }

@@ -12,10 +12,12 @@ import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +75,29 @@ class LogWorkerTest {
         log.snapshots().deleteUnneeded();
 
         assertThat(disk.list()).contains(name(200)).doesNotContain(name(100));
+    }
+
+    @Test
+    void an_installed_snapshot_is_reported_after_a_wait_for_a_descriptor() throws Exception {
+        AtomicBoolean isShort = new AtomicBoolean();
+        Disk scarce = (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("open") && isShort.get()) {
+                        throw new DiskFullException.NoDescriptor(new IOException("Too many open files"));
+                    }
+                    return method.invoke(disk, arguments);
+                });
+        log = Logs.recover(scarce, 42, MEMBERS, SEGMENT_BYTES, 1_000_000);
+        log.writer().onFsync(nanos -> isShort.set(true));
+        worker = new LogWorker("A", log.writer(), log.snapshots(), facts, () -> {
+            pauses++;
+            return isShort.getAndSet(false);
+        });
+
+        install(100);
+
+        assertThat(pauses).isOne();
+        assertThat(facts.reported).containsExactly("persisted 100");
     }
 
     private void install(long index) throws Exception {
