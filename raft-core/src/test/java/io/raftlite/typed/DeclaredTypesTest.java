@@ -76,13 +76,21 @@ class DeclaredTypesTest {
                 new TreeMap<>(map),
                 new LinkedHashSet<>(List.of("z", "a")),
                 EnumSet.of(DayOfWeek.FRIDAY),
-                new EnumMap<>(DayOfWeek.class),
+                new EnumMap<>(Map.of(DayOfWeek.FRIDAY, 6)),
                 new ConcurrentHashMap<>(map));
 
         Classes read = readBack(Codec.of(Classes.class), value);
 
         assertThat(read).isEqualTo(value);
         assertThat(read.linked).containsExactly("z", "a");
+    }
+
+    @Test
+    void empty_enum_map_is_read_back() {
+        record Hours(EnumMap<DayOfWeek, Integer> byDay) {}
+        Hours none = new Hours(new EnumMap<>(DayOfWeek.class));
+
+        assertThat(readBack(Codec.of(Hours.class), none)).isEqualTo(none);
     }
 
     @Test
@@ -125,6 +133,16 @@ class DeclaredTypesTest {
         assertThat(Codec.of(long[].class).capture(many)).isEqualTo(many).isNotSameAs(many);
         assertThatThrownBy(() -> Codec.of(long[].class).decode(ByteBuffer.wrap(new byte[] {1, 127, 0, 0, 0})))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void array_that_older_bytes_lack_is_read_as_empty() {
+        record Older(long[] many) {}
+
+        Numbers read = Codec.of(Numbers.class).decode(Codec.of(Older.class).encode(new Older(new long[] {7})));
+
+        assertThat(read.many).containsExactly(7);
+        assertThat(read.none).isEmpty();
     }
 
     @Test

@@ -139,6 +139,22 @@ class LiveStateTest {
     }
 
     @Test
+    void immutable_map_is_copied_if_its_keys_or_values_can_change() throws IOException {
+        record Maps(Map<List<String>, Long> inKey, Map<Long, List<String>> inValue) {}
+        List<String> lines = new ArrayList<>(List.of("z"));
+        Maps maps = new Maps(Map.of(lines, 1L), Map.of(1L, lines));
+        Codec<Maps> codec = Codec.of(Maps.class).forSnapshots();
+        ByteBuffer before = codec.encode(maps);
+
+        Object captured = codec.capture(maps);
+        lines.clear();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        codec.write(captured, bytes);
+
+        assertThat(ByteBuffer.wrap(bytes.toByteArray())).isEqualTo(before);
+    }
+
+    @Test
     void machine_that_opts_out_gets_no_copy() throws IOException {
         Machine machine = new Machine() {
             @Override

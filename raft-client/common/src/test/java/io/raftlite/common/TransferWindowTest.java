@@ -34,4 +34,11 @@ class TransferWindowTest {
     void a_link_of_one_megabit_gets_one_chunk_at_a_time() {
         assertThat(transfer(20, 2_100)).isOne();
     }
+
+    @Test
+    void a_full_window_shrinks_when_its_chunks_begin_to_queue() {
+        assertThat(transfer(200, 5)).isEqualTo(16);
+
+        assertThat(transfer(200, 100)).isEqualTo(6);
+    }
 }
