@@ -238,7 +238,7 @@ final class LifecycleHost implements SimMachine {
         boolean restores = run.initialBackup().isPresent() || ownBackup.isPresent();
         boolean foundsAlone = restores
                 || copies.values().stream().anyMatch(copy -> copy.isFounder && copy.group.founders.size() == 1);
-        boolean isSecondLog = hasWrongData()
+        boolean isSecondLog = (hasWrongData() && DamagedDataException.in(cause).isPresent())
                 || Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
                         .anyMatch(EngineBootstrap.SecondLogException.class::isInstance);
         boolean lacksLogId = copies.values().stream()
