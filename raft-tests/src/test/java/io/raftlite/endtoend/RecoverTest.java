@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The recovery from a lost majority, through the client, with nodes in this process. */
 class RecoverTest {
@@ -270,6 +272,80 @@ class RecoverTest {
         restart("C");
         catchUp("C", "");
         assertValue("", "later");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("operations")
+    void a_plan_revives_no_group_that_the_lost_nodes_have_deleted_or_moved_since(boolean moves) throws Exception {
+        hasGroups = true;
+        found("A,B,C");
+        NodeConfig survivor = NodeConfig.builder("raft", "C", Map.copyOf(addresses))
+                .data(directory.resolve("C"))
+                .build();
+        create("orders", "A,B,C");
+        stop("A,B");
+        recover("A", "B");
+        stop("C");
+        start("A,B");
+        if (moves) {
+            join("D", "A");
+            assertThat(admin().moveGroup("orders", "C", "D", WAIT)).isTrue();
+            client("orders").admin().remove("A");
+            client("orders").admin().remove("B");
+            write("orders", "later");
+        } else {
+            assertThat(admin().deleteGroup("orders", WAIT)).isTrue();
+        }
+        awaitNoCopy("A", "orders");
+        awaitNoCopy("B", "orders");
+
+        hosts.put("C", RaftGroups.builder(survivor).stores().start());
+
+        assertThat(member("C", "orders").status().configuration().recoveries()).isZero();
+        assertThat(conditions("C", "orders")).contains("recovery-held: A and B respond with data");
+        assertThat(recover().restart()).containsExactly("C");
+        restart("C");
+        awaitNoCopy("C", "orders");
+        if (moves) {
+            assertValue("orders", "later");
+        }
+    }
+
+    /** The catalog keeps its majority. The settings of the survivor name only the lost node. */
+    @Test
+    @Tag("operations")
+    void a_plan_revives_no_group_that_was_deleted_while_its_survivor_was_down() throws Exception {
+        hasGroups = true;
+        found("A,B,C,D");
+        join("E", "A");
+        create("orders", "A,E");
+        stop("A");
+        recover("A");
+        stop("E");
+        assertThat(admin().deleteGroup("orders", WAIT)).isTrue();
+        List<Long> recoveries = new CopyOnWriteArrayList<>();
+
+        hosts.put(
+                "E",
+                RaftGroups.builder(joining("E", "A"))
+                        .stores()
+                        .onStart((group, node) ->
+                                recoveries.add(node.status().configuration().recoveries()))
+                        .start());
+
+        awaitNoCopy("E", "orders");
+        assertThat(recoveries).containsExactly(0L);
+    }
+
+    private void join(String id, String contact) throws Exception {
+        hosts.reserve(id);
+        hosts.put(id, RaftGroups.builder(joining(id, contact)).stores().start());
+        catchUp(id, Catalog.NAME);
+    }
+
+    private void awaitNoCopy(String node, String group) {
+        await().atMost(WAIT).until(() -> !Files.exists(directory.resolve(node + "/groups/" + group)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.raftlite.node.recovery;
 
 import io.raftlite.NodeId;
 import io.raftlite.bootstrap.Evidence;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.Survey.Response;
 import io.raftlite.node.recovery.SurvivorReport.Node;
@@ -28,9 +29,10 @@ final class LostNodeProbe {
      * The copy that a plan is about to be applied to.
      *
      * @param groupId its id in the catalog; empty if the catalog has not made it
+     * @param node the id of this node
      * @param lost the ids of the lost nodes of the plan
      */
-    record Target(GroupOrder order, String clusterName, String groupId, Set<String> lost) {}
+    record Target(GroupOrder order, String clusterName, String groupId, String node, Set<String> lost) {}
 
     private final PeerApiClient peers;
     private final Executor background;
@@ -86,6 +88,10 @@ final class LostNodeProbe {
         if (isLost && report.unavailable().stream().anyMatch(copy -> isOf(target, copy.group(), copy.groupId()))) {
             return Evidence.STARTING;
         }
+        if (report.catalog().filter(catalog -> isDeleted(target, catalog)).isPresent()) {
+            // A deleted group has no other copy, so the catalog is the log that contradicts the plan.
+            return Evidence.ofLog(false, false, false);
+        }
         return report.copies().stream()
                 .filter(copy -> isOf(target, copy.group(), copy.groupId()) && !copy.isEmpty())
                 .filter(copy -> copy.birth().clusterName().equals(target.clusterName))
@@ -97,6 +103,13 @@ final class LostNodeProbe {
                 .map(copy -> Evidence.ofLog(copy.cluster().equals(order.cluster()), false, false))
                 .findFirst()
                 .orElse(Evidence.EMPTY);
+    }
+
+    private static boolean isDeleted(Target target, Catalog.State catalog) {
+        return !target.groupId.isEmpty()
+                && catalog.leftoversOf(target.order.group())
+                        .anyMatch(leftover ->
+                                leftover.isOfDeletedGroup() && leftover.node().equals(target.node));
     }
 
     /** A name comes back after a delete. A copy without an id may have lost the file with it, so it counts. */

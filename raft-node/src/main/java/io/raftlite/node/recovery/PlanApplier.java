@@ -10,6 +10,7 @@ import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.Reason;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.Birth;
@@ -65,6 +66,9 @@ public final class PlanApplier {
 
     private final Map<String, Decision> held = new ConcurrentHashMap<>();
 
+    /** The members of the catalog, which starts before all other groups. */
+    private volatile Configuration nodes = Configuration.EMPTY;
+
     /** @param groupIds returns the id of a group in the catalog by its name; empty if the catalog has not made it */
     PlanApplier(
             NodeConfig config,
@@ -88,6 +92,9 @@ public final class PlanApplier {
      */
     public Optional<Birth> apply(NodeConfig group, DataDirectory data) throws IOException {
         held.remove(group.group().name());
+        if (group.group().name().equals(Catalog.NAME)) {
+            nodes = DirectoryRecovery.latest(data.log().recovered());
+        }
         StagedPlan staged = plan.get();
         Birth birth = data.birth();
         Optional<GroupOrder> order = staged.order(group.group().name());
@@ -98,8 +105,13 @@ public final class PlanApplier {
                     order.get(),
                     birth.clusterName(),
                     groupIds.apply(group.group().name()),
+                    birth.self().value(),
                     staged.lost());
-            Decision decision = awaitLostNodes(group, target, leftOut(own, forced.get()));
+            // Lost nodes that have deleted or moved this group have no copy of it, but one of the catalog.
+            Decision decision = group.group().isRunTime() ? held.get(Catalog.NAME) : null;
+            if (decision == null) {
+                decision = awaitLostNodes(group, target, leftOut(own, forced.get()));
+            }
             if (decision.action() == Reason.Action.WAIT) {
                 held.put(group.group().name(), decision);
                 logger.warn(
@@ -177,13 +189,14 @@ public final class PlanApplier {
         }
     }
 
-    /** Returns the members of a copy, and the nodes in the settings, that a forced configuration lacks. */
+    /** Returns the members of a copy and of the catalog, and the nodes in the settings, that a forced configuration lacks. */
     private List<SurvivorReport.Node> leftOut(Configuration own, Configuration forced) {
         List<String> continuing = forced.voters().stream().map(Copy::nodeOf).toList();
-        Stream<SurvivorReport.Node> members = own.members().stream().map(member -> {
-            String id = Copy.nodeOf(member.id());
-            return new SurvivorReport.Node(id, id, Addresses.port(member.address()));
-        });
+        Stream<SurvivorReport.Node> members = Stream.concat(own.members().stream(), nodes.members().stream())
+                .map(member -> {
+                    String id = Copy.nodeOf(member.id());
+                    return new SurvivorReport.Node(id, id, Addresses.port(member.address()));
+                });
         return Stream.concat(members, SurvivorReporter.configured(config))
                 .filter(node -> !continuing.contains(node.id()))
                 .distinct()
