@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param recoveryAfter the share of the faults that comes before that loss
  * @param hasSecondRecovery whether the recovered cluster loses its majority too
  * @param wipesFounders whether a majority of the founders loses its disks, after the recoveries if there are any
+ * @param hasAbsentSurvivor whether a survivor misses the last writes and a delete, which a random lag rarely brings about
  */
 record DisasterSettings(
         List<Operation> operations,
@@ -22,7 +23,8 @@ record DisasterSettings(
         Optional<LifecycleRecovery.Operation> recovery,
         double recoveryAfter,
         boolean hasSecondRecovery,
-        boolean wipesFounders) {
+        boolean wipesFounders,
+        boolean hasAbsentSurvivor) {
     static DisasterSettings of(long seed) {
         Lots random = new Lots(seed, "disasters");
         boolean hasBackups = random.happens(0.3);
@@ -35,7 +37,8 @@ record DisasterSettings(
                         .filter(operation -> hasRecovery),
                 random.between(5, 50) / 100.0,
                 random.happens(0.4),
-                random.happens(hasRecovery ? 0.4 : 0.08));
+                random.happens(hasRecovery ? 0.4 : 0.08),
+                random.happens(0.35));
     }
 
     /** Returns the settings of an everyday run, which may make backups, and never needs one. */
@@ -43,6 +46,6 @@ record DisasterSettings(
         DisasterSettings all = of(seed);
         List<Operation> operations = all.operations.isEmpty() ? List.of() : List.of(Operation.BACKUP);
         return new DisasterSettings(
-                operations, all.operationPauseNanos, all.identified, Optional.empty(), 0, false, false);
+                operations, all.operationPauseNanos, all.identified, Optional.empty(), 0, false, false, false);
     }
 }

@@ -36,6 +36,8 @@ final class LifecycleRecovery {
     private static final long TIMEOUT_NANOS = 180 * SECOND;
 
     private static final String MOVED = "moved";
+    private static final String WRITTEN = "written";
+    private static final String DELETED = "deleted";
 
     private final LifecycleRun run;
     private final LifecycleChecker checker;
@@ -111,6 +113,8 @@ final class LifecycleRecovery {
         standby.ifPresentOrElse(survivors::add, () -> chooseSurvivors(missesMove));
         if (missesMove) {
             moveToLostNodes();
+        } else if (run.settings().disasters().hasAbsentSurvivor() && !survivors.isEmpty()) {
+            writeAndDeleteWithoutSurvivors();
         } else {
             letSurvivorsLag();
         }
@@ -198,11 +202,35 @@ final class LifecycleRecovery {
         }
         for (int round = 0; round < 5; round++) {
             run.threads().sleep(nanos / 5);
-            workload.runningCopies().stream()
-                    .filter(copy -> copy.status.isLeader())
-                    .forEach(workload::use);
+            useLeaders();
         }
         run.threads().sleep(random.between(0, 10 * FaultContext.MILLI));
+    }
+
+    /** Keeps the only survivor away, or all but the first one, until the others are lost. */
+    private void writeAndDeleteWithoutSurvivors() {
+        LifecycleClient client = run.operator().client();
+        long electionNanos = 2 * run.settings().electionTimeout().toNanos();
+        boolean hasGroups = !run.settings().isPlain()
+                && client.create(WRITTEN, List.copyOf(checker.nodes()))
+                && client.create(DELETED, List.copyOf(checker.nodes()));
+        run.threads().sleep(electionNanos);
+        for (NodeId absent : survivors.subList(survivors.size() > 1 ? 1 : 0, survivors.size())) {
+            run.nemesis().detach(run.host(absent), electionNanos + 3 * SECOND);
+        }
+        run.threads().sleep(electionNanos);
+        useLeaders();
+        if (hasGroups) {
+            // A delete waits for the absent nodes, which would catch up then.
+            run.eventQueue().in(0, () -> {
+                var unused = client.delete(DELETED);
+            });
+        }
+        run.threads().sleep(2 * SECOND);
+    }
+
+    private void useLeaders() {
+        workload.runningCopies().stream().filter(copy -> copy.status.isLeader()).forEach(workload::use);
     }
 
     /** Moves a new group away from a survivor that is absent. Only the catalog of the other survivor will know of that. */
@@ -310,9 +338,7 @@ final class LifecycleRecovery {
         checker.recoveries().returned(back, survivors, planned);
         for (long rounds = random.between(0, 8); rounds > 0; rounds--) {
             run.threads().sleep(run.settings().electionTimeout().toNanos());
-            workload.runningCopies().stream()
-                    .filter(copy -> copy.status.isLeader())
-                    .forEach(workload::use);
+            useLeaders();
         }
         for (LifecycleHost host : waiting) {
             if (random.happens(0.5)) {
