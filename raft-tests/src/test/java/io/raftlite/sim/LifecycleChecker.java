@@ -456,6 +456,9 @@ final class LifecycleChecker {
                         .allMatch(node -> !everRemoved.contains(node)
                                 && group.copyAt(node)
                                         .filter(LifecycleChecker::isInPlace)
+                                        .filter(copy -> !run.excuse(
+                                                LifecycleExcuse.GROUP_FILE_MISSING,
+                                                copy.host.lacksGroupFile(group.name) && !copy.runs()))
                                         .isPresent());
     }
 
