@@ -161,6 +161,17 @@ class BatchStreamTest {
     }
 
     @Test
+    void no_batch_overtakes_one_that_is_repeated_as_a_request() throws IOException {
+        var unused = send("a");
+        respond(read().number, 421);
+        accept("POST /groups/a/");
+
+        unused = sendLarge("k");
+
+        assertThat(nextAfter("b")).startsWith("/groups/b/");
+    }
+
+    @Test
     void waiting_behind_batches_that_get_responses_does_not_use_up_an_attempt() {
         long second = 1_000_000_000;
         Attempt attempt = new Attempt(
