@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.raftlite.node.kv.StoreReplacement;
+import io.raftlite.replica.Origin;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -173,6 +175,23 @@ class ApiBackupTest {
                 .asString(StandardCharsets.UTF_8)
                 .contains("\"code\":\"restored\"", "this one has done nothing");
         assertThat(items(cluster)).isEqualTo("[a=1, later=2]");
+    }
+
+    @Test
+    void a_restore_does_nothing_while_an_earlier_one_with_its_key_may_still_run() throws Exception {
+        byte[] backup = cluster.backup();
+        cluster.submit("SET later=2");
+        cluster.node()
+                .served()
+                .calls()
+                .submitOwn("", StoreReplacement.announcement(), new Origin.Keyed("monday"))
+                .join();
+
+        HttpResponse<byte[]> repeated = cluster.send(
+                "POST", "/api/v1/restore?force=true", Map.of("Idempotency-Key", new JsonPrimitive("monday")), backup);
+
+        assertThat(repeated.body()).asString(StandardCharsets.UTF_8).contains("\"code\":\"restored\"");
+        assertThat(items(cluster)).isEqualTo("[later=2]");
     }
 
     @Test
