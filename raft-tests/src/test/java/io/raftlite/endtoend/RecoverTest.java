@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -290,10 +290,7 @@ class RecoverTest {
         start("A,B");
         if (moves) {
             join("D", "A");
-            assertThat(admin().moveGroup("orders", "C", "D", WAIT)).isTrue();
-            client("orders").admin().remove("A");
-            client("orders").admin().remove("B");
-            write("orders", "later");
+            moveOrders("C", "D");
         } else {
             assertThat(admin().deleteGroup("orders", WAIT)).isTrue();
         }
@@ -324,18 +321,87 @@ class RecoverTest {
         recover("A");
         stop("E");
         assertThat(admin().deleteGroup("orders", WAIT)).isTrue();
-        List<Long> recoveries = new CopyOnWriteArrayList<>();
 
+        assertGivesUpOrdersAtStart("E", joining("E", "A"));
+    }
+
+    /** The catalog keeps its majority, and takes the lost nodes back. The survivor has never heard of the target of the move. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("operations")
+    void a_plan_revives_no_group_that_was_moved_while_its_survivor_was_down(boolean deletes) throws Exception {
+        hasGroups = true;
+        found("A,B,C,D,E");
+        NodeConfig survivor = NodeConfig.builder("raft", "E", Map.copyOf(addresses))
+                .data(directory.resolve("E"))
+                .build();
+        create("orders", "A,B,E");
+        stop("A,B");
+        recover("A", "B");
+        await().atMost(WAIT)
+                .until(() -> Stream.of("C", "D").noneMatch(id -> Files.exists(directory.resolve(id + "/recovery"))));
+        start("A,B");
+        for (String id : List.of("A", "B")) {
+            client(Catalog.NAME).admin().addLearner(id, addresses.get(id).resolve("/groups/" + Catalog.NAME));
+            await().atMost(WAIT)
+                    .until(() -> !member(id, Catalog.NAME).status().leader().isNone());
+        }
+        stop("E");
+        join("F", "C");
+        moveOrders("E", "F");
+        if (deletes) {
+            assertThat(admin().deleteGroup("orders", WAIT)).isTrue();
+        }
+        awaitNoCopy("A", "orders");
+        awaitNoCopy("B", "orders");
+
+        assertGivesUpOrdersAtStart("E", survivor);
+
+        if (!deletes) {
+            assertValue("orders", "later");
+        }
+    }
+
+    @Test
+    @Tag("operations")
+    void a_stale_catalog_with_the_delete_of_an_earlier_group_holds_no_plan_back() throws Exception {
+        hasGroups = true;
+        found("A,B,C,D");
+        create("orders", "A,B,C");
+        stop("C");
+        assertThat(admin().deleteGroup("orders", WAIT)).isTrue();
+        catchUp("D", Catalog.NAME);
+        client(Catalog.NAME).admin().remove("D");
+        start("C");
+        awaitNoCopy("C", "orders");
+        create("orders", "A,B,C");
+        stop("A,B");
+        recover("A", "B");
+
+        restart("C");
+
+        assertThat(member("C", "orders").status().configuration().recoveries()).isOne();
+    }
+
+    /** Leaves the group only at the target, with a later write. */
+    private void moveOrders(String from, String to) throws Exception {
+        assertThat(admin().moveGroup("orders", from, to, WAIT)).isTrue();
+        client("orders").admin().remove("A");
+        client("orders").admin().remove("B");
+        write("orders", "later");
+    }
+
+    private void assertGivesUpOrdersAtStart(String id, NodeConfig config) throws Exception {
+        CompletableFuture<Long> recoveries = new CompletableFuture<>();
         hosts.put(
-                "E",
-                RaftGroups.builder(joining("E", "A"))
+                id,
+                RaftGroups.builder(config)
                         .stores()
-                        .onStart((group, node) ->
-                                recoveries.add(node.status().configuration().recoveries()))
+                        .onStart((group, node) -> recoveries.complete(
+                                node.status().configuration().recoveries()))
                         .start());
-
-        awaitNoCopy("E", "orders");
-        assertThat(recoveries).containsExactly(0L);
+        assertThat(recoveries.get(1, MINUTES)).isZero();
+        awaitNoCopy(id, "orders");
     }
 
     private void join(String id, String contact) throws Exception {

@@ -10,7 +10,7 @@ package io.raftlite.node.catalog;
  * @param quorum of the deleted group, which could still elect a leader while so many leftovers exist
  */
 public record Leftover(String group, String node, long index, long configurationIndex, int quorum) {
-    public boolean isOfDeletedGroup() {
+    boolean isOfDeletedGroup() {
         return configurationIndex == Long.MAX_VALUE;
     }
 

@@ -1,8 +1,10 @@
 package io.raftlite.node.recovery;
 
+import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.Survey.Response;
 import io.raftlite.node.recovery.SurvivorReport.Node;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Gathers the evidence about the nodes that a plan gives up, right before it is applied. Hours may have passed since the plan was
@@ -30,9 +33,11 @@ final class LostNodeProbe {
      *
      * @param groupId its id in the catalog; empty if the catalog has not made it
      * @param node the id of this node
+     * @param listedIndex an index at which the catalog has listed the copy; 0 if none is known
      * @param lost the ids of the lost nodes of the plan
      */
-    record Target(GroupOrder order, String clusterName, String groupId, String node, Set<String> lost) {}
+    record Target(
+            GroupOrder order, String clusterName, String groupId, String node, long listedIndex, Set<String> lost) {}
 
     private final PeerApiClient peers;
     private final Executor background;
@@ -54,12 +59,13 @@ final class LostNodeProbe {
             responses.clear();
             askedNanos = System.nanoTime();
         }
-        List<Node> unasked =
-                others.stream().filter(node -> !responses.containsKey(node)).toList();
-        Survey.ask(unasked, Survey.TIMEOUT, peers, background)
-                .forEach(response -> responses.put(response.asked(), response));
+        ask(others);
+        List<Node> all = Stream.concat(others.stream(), listedMembers(target, others))
+                .distinct()
+                .toList();
+        ask(all);
         SortedMap<NodeId, Evidence> evidence = new TreeMap<>();
-        for (Node node : others) {
+        for (Node node : all) {
             Optional.ofNullable(responses.get(node))
                     .ifPresent(response -> evidence.merge(
                             NodeId.of(node.id()),
@@ -67,6 +73,31 @@ final class LostNodeProbe {
                             (one, other) -> one.hasLog() || other.equals(Evidence.UNREACHABLE) ? one : other));
         }
         return evidence;
+    }
+
+    private void ask(List<Node> nodes) {
+        List<Node> unasked =
+                nodes.stream().filter(node -> !responses.containsKey(node)).toList();
+        Survey.ask(unasked, Survey.TIMEOUT, peers, background)
+                .forEach(response -> responses.put(response.asked(), response));
+    }
+
+    /** Lost nodes that were back may have moved the group to nodes of which only the other catalogs know. */
+    private Stream<Node> listedMembers(Target target, List<Node> asked) {
+        Configuration forced = target.order.forced().orElseThrow();
+        return asked.stream()
+                .flatMap(node -> Optional.ofNullable(responses.get(node))
+                        .flatMap(Response::report)
+                        .flatMap(SurvivorReport::catalog)
+                        .flatMap(catalog -> entry(target, catalog))
+                        .stream())
+                .flatMap(group -> group.members().addresses().entrySet().stream())
+                .map(member -> new Node(member.getKey(), member.getKey(), member.getValue()))
+                .filter(node -> !forced.isVoter(NodeId.of(node.id())));
+    }
+
+    private static Optional<GroupEntry> entry(Target target, Catalog.State catalog) {
+        return catalog.group(target.order.group()).filter(group -> group.id().equals(target.groupId));
     }
 
     /** Makes the next round ask these nodes again. */
@@ -105,11 +136,13 @@ final class LostNodeProbe {
                 .orElse(Evidence.EMPTY);
     }
 
+    /** A stale catalog may have the leftover of an earlier group with the same name. */
     private static boolean isDeleted(Target target, Catalog.State catalog) {
         return !target.groupId.isEmpty()
+                && entry(target, catalog).isEmpty()
                 && catalog.leftoversOf(target.order.group())
-                        .anyMatch(leftover ->
-                                leftover.isOfDeletedGroup() && leftover.node().equals(target.node));
+                        .anyMatch(leftover -> leftover.index() > target.listedIndex
+                                && leftover.node().equals(target.node));
     }
 
     /** A name comes back after a delete. A copy without an id may have lost the file with it, so it counts. */

@@ -11,6 +11,7 @@ import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.Reason;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.ListingFile;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.Birth;
@@ -106,6 +107,7 @@ public final class PlanApplier {
                     birth.clusterName(),
                     groupIds.apply(group.group().name()),
                     birth.self().value(),
+                    ListingFile.read(group.data()).map(ListingFile::index).orElse(0L),
                     staged.lost());
             // Lost nodes that have deleted or moved this group have no copy of it, but one of the catalog.
             Decision decision = group.group().isRunTime() ? held.get(Catalog.NAME) : null;
