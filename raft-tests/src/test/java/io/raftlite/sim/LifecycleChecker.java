@@ -456,10 +456,15 @@ final class LifecycleChecker {
                         .allMatch(node -> !everRemoved.contains(node)
                                 && group.copyAt(node)
                                         .filter(LifecycleChecker::isInPlace)
-                                        .filter(copy -> !run.excuse(
-                                                LifecycleExcuse.GROUP_FILE_MISSING,
-                                                copy.host.lacksGroupFile(group.name) && !copy.runs()))
-                                        .isPresent());
+                                        .isPresent())
+                && !run.excuse(LifecycleExcuse.GROUP_FILE_MISSING, lacksHalfOfGroupFiles(group));
+    }
+
+    private boolean lacksHalfOfGroupFiles(GroupHistory group) {
+        long lacking = group.committed.voters().stream()
+                .filter(node -> run.host(node).lacksGroupFile(group.name))
+                .count();
+        return 2 * lacking >= group.committed.voters().size();
     }
 
     /** A later group with the same name may have the directory by now. */

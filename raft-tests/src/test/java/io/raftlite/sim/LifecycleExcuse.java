@@ -145,7 +145,7 @@ enum LifecycleExcuse {
     /**
      * Damage has deleted the file {@code group} of a copy.
      *
-     * <p>Excused: the directory stays after a delete or a move, also when its name is used again. Still checked: the copy does not run.
+     * <p>Excused: the directory stays after a delete or a move, and does not count for a majority. Still checked: the copy does not run.
      */
     GROUP_FILE_MISSING,
 
