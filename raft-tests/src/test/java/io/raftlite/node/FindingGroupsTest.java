@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import io.raftlite.ConfigurationChange;
@@ -161,6 +162,14 @@ class FindingGroupsTest {
                             .build()));
             assertThat(nodes.get("B").store("orders").status().self().value())
                     .isEqualTo(ports.get(1).toString());
+
+            // The leader records the learner's incarnation in a change of its own, and would refuse a second one.
+            NodeId second = NodeId.of(ports.get(1).toString());
+            await().atMost(WAIT).until(first::status, status -> {
+                long incarnation =
+                        status.configuration().member(second).orElseThrow().incarnation();
+                return incarnation != 0 && status.configurationIndex() <= status.commitIndex();
+            });
 
             // Clients of release 1.1, and of the HTTP API, send the address as it was typed.
             NodeId third = NodeId.of("C");
