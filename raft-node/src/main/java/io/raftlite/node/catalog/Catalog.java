@@ -49,6 +49,11 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
             return Optional.ofNullable(groups.get(name));
         }
 
+        /** Returns a group only if it has this id: a name comes back after a delete. */
+        public Optional<GroupEntry> group(String name, String id) {
+            return group(name).filter(group -> group.id().equals(id));
+        }
+
         /** Returns the name of a node, or its id if it has not registered. */
         public String name(String node) {
             Register known = nodes.get(node);

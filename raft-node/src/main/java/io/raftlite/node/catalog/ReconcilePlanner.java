@@ -216,9 +216,7 @@ public final class ReconcilePlanner {
     }
 
     private static boolean isListed(Catalog.State state, String name, Local local) {
-        return state.group(name)
-                .filter(group -> group.id().equals(local.file().id()))
-                .isPresent();
+        return state.group(name, local.file().id()).isPresent();
     }
 
     @SuppressWarnings("ReferenceEquality") // Each change of the catalog makes a new state, and equals would scan it.
@@ -282,8 +280,8 @@ public final class ReconcilePlanner {
         }
         // The node may be a member again, and vote with its old data. A copy that was recovered on its own has another
         // cluster id.
-        Optional<Membership> members = state.group(leftover.group())
-                .filter(group -> group.id().equals(local.file().id()))
+        Optional<Membership> members = state.group(
+                        leftover.group(), local.file().id())
                 .map(GroupEntry::members)
                 .filter(known -> known.cluster().equals(local.cluster()));
         if (members.filter(known -> known.has(self.node())).isPresent()) {
@@ -317,8 +315,7 @@ public final class ReconcilePlanner {
      * majority that is alive. Indexes cannot show that, because a recovered log jumps. Only an operator deletes such a copy.
      */
     public static boolean isLeftOutByRecovery(Catalog.State state, Leftover leftover, Local local) {
-        return state.group(leftover.group())
-                .filter(group -> group.id().equals(local.file().id()))
+        return state.group(leftover.group(), local.file().id())
                 .map(GroupEntry::members)
                 .filter(members -> members.recoveries() > 0
                         && !members.cluster().equals(local.cluster())
@@ -422,8 +419,7 @@ public final class ReconcilePlanner {
     /** Returns the change of standbys for a group that this node leads, once the catalog has its members and no move. */
     private static Optional<Step> changeStandbys(Catalog.State state, Standbys standbys, String name, Local local) {
         Status status = local.status().orElseThrow();
-        return state.group(name)
-                .filter(group -> group.id().equals(local.file().id()))
+        return state.group(name, local.file().id())
                 .filter(group -> group.move().isEmpty() && group.members().is(status))
                 .filter(group -> group.members().cluster().equals(local.cluster()))
                 .map(standbys::steps)
