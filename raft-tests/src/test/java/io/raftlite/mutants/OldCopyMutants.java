@@ -1,6 +1,7 @@
 package io.raftlite.mutants;
 
 import static io.raftlite.mutants.Mutant.explored;
+import static io.raftlite.mutants.Mutant.scripted;
 import static io.raftlite.mutants.Mutant.simulated;
 
 import java.util.List;
@@ -44,7 +45,7 @@ final class OldCopyMutants {
                         "if (descendsFromOurs(request, theirs)) {",
                         "if (!isRival && descendsFromOurs(request, theirs)) {",
                         "outdated copies"),
-                simulated(
+                scripted(
                         "a follower does not compare the committed entry before an append",
                         "ForkDetector.java",
                         "return contradicts(append.previous()) ? append.previous() : null;",

@@ -3,6 +3,7 @@ package io.raftlite.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.raftlite.sim.ForkedLogScenario;
 import io.raftlite.sim.SecondBootstrapScenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,11 @@ class ScriptedScenariosTest {
     @Test
     void a_founder_with_one_command_does_not_continue_with_a_second_log() {
         assertThat(SecondBootstrapScenario.run()).isEmpty();
+    }
+
+    @Test
+    void an_old_copy_does_not_continue_its_history_with_another_of_the_same_length() {
+        assertThatNoException().isThrownBy(ForkedLogScenario::run);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.raftlite.explore.bootstrap.BootstrapExploration;
 import io.raftlite.explore.bootstrap.BootstrapScopes;
 import io.raftlite.node.storage.SimulatedDataDirectory;
 import io.raftlite.sim.ContractCheck;
+import io.raftlite.sim.ForkedLogScenario;
 import io.raftlite.sim.RandomRun;
 import io.raftlite.sim.RunPlan;
 import io.raftlite.sim.SecondBootstrapScenario;
@@ -66,6 +67,7 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
         }
         LogTimeScenario.run();
         TimerScenario.run();
+        ForkedLogScenario.run();
         JumpScenario.readThroughout();
         ReceivedDatabaseScenario.run();
         return Stream.<Supplier<String>>of(
