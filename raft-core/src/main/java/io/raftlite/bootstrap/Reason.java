@@ -8,7 +8,7 @@ public enum Reason {
     SECOND_LOG(Action.HALT, "knows", "know", "this node with another disk"),
     MEMBER(Action.JOIN, "it has a log, or was started to join one"),
     LOST_NODE_HAS_LOG(Action.WAIT, "responds", "respond", "with data"),
-    LOST_NODE_STARTING(Action.WAIT, "has", "have", "started, and not opened the data yet"),
+    LOST_NODE_STARTING(Action.WAIT, "has", "have", "not opened the data yet"),
     LOST_NODES_GONE(Action.BOOTSTRAP, "no lost node responds with data"),
     OUTDATED_BACKUP(Action.HALT, "knows", "know", "this node with another disk"),
     RECOVERED_CLUSTER(Action.JOIN, "has", "have", "recovered the cluster"),

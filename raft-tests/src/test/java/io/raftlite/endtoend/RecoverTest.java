@@ -325,28 +325,12 @@ class RecoverTest {
         assertGivesUpOrdersAtStart("E", joining("E", "A"));
     }
 
-    /** The catalog keeps its majority, and takes the lost nodes back. The survivor has never heard of the target of the move. */
+    /** The survivor has never heard of the target of the move. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("operations")
     void a_plan_revives_no_group_that_was_moved_while_its_survivor_was_down(boolean deletes) throws Exception {
-        hasGroups = true;
-        found("A,B,C,D,E");
-        NodeConfig survivor = NodeConfig.builder("raft", "E", Map.copyOf(addresses))
-                .data(directory.resolve("E"))
-                .build();
-        create("orders", "A,B,E");
-        stop("A,B");
-        recover("A", "B");
-        await().atMost(WAIT)
-                .until(() -> Stream.of("C", "D").noneMatch(id -> Files.exists(directory.resolve(id + "/recovery"))));
-        start("A,B");
-        for (String id : List.of("A", "B")) {
-            client(Catalog.NAME).admin().addLearner(id, addresses.get(id).resolve("/groups/" + Catalog.NAME));
-            await().atMost(WAIT)
-                    .until(() -> !member(id, Catalog.NAME).status().leader().isNone());
-        }
-        stop("E");
+        NodeConfig survivor = stopSurvivorWithPlan();
         join("F", "C");
         moveOrders("E", "F");
         if (deletes) {
@@ -383,6 +367,61 @@ class RecoverTest {
         assertThat(member("C", "orders").status().configuration().recoveries()).isOne();
     }
 
+    @Test
+    @Tag("operations")
+    void a_plan_revives_no_group_that_was_moved_to_a_node_that_is_down() throws Exception {
+        NodeConfig survivor = stopSurvivorWithPlan();
+        join("F", "C");
+        moveOrders("E", "F");
+        awaitNoCopy("A", "orders");
+        awaitNoCopy("B", "orders");
+        stop("F");
+
+        assertThat(recoveriesAtStart("E", survivor)).isZero();
+
+        hosts.put("F", RaftGroups.builder(joining("F", "C")).stores().start());
+        awaitNoCopy("E", "orders");
+        assertValue("orders", "later");
+    }
+
+    @Test
+    @Tag("operations")
+    void a_plan_revives_no_group_that_a_later_plan_has_recovered_elsewhere() throws Exception {
+        NodeConfig survivor = stopSurvivorWithPlan();
+        assertThat(admin().moveGroup("orders", "E", "C", WAIT)).isTrue();
+        write("orders", "later");
+        catchUp("C", "orders");
+        catchUp("C", Catalog.NAME);
+        stop("A,B,D");
+        recover("A", "B", "D", "E");
+        restart("C");
+        assertValue("orders", "later");
+
+        assertThat(recoveriesAtStart("E", survivor)).isZero();
+    }
+
+    /** E stores a plan for its group with A and B. The catalog keeps its majority, and takes those back. Returns the settings of E. */
+    private NodeConfig stopSurvivorWithPlan() throws Exception {
+        hasGroups = true;
+        found("A,B,C,D,E");
+        NodeConfig survivor = NodeConfig.builder("raft", "E", Map.copyOf(addresses))
+                .data(directory.resolve("E"))
+                .build();
+        create("orders", "A,B,E");
+        stop("A,B");
+        recover("A", "B");
+        await().atMost(WAIT)
+                .until(() -> Stream.of("C", "D").noneMatch(id -> Files.exists(directory.resolve(id + "/recovery"))));
+        start("A,B");
+        for (String id : List.of("A", "B")) {
+            client(Catalog.NAME).admin().addLearner(id, addresses.get(id).resolve("/groups/" + Catalog.NAME));
+            await().atMost(WAIT)
+                    .until(() -> !member(id, Catalog.NAME).status().leader().isNone());
+        }
+        stop("E");
+        return survivor;
+    }
+
     /** Leaves the group only at the target, with a later write. */
     private void moveOrders(String from, String to) throws Exception {
         assertThat(admin().moveGroup("orders", from, to, WAIT)).isTrue();
@@ -392,6 +431,11 @@ class RecoverTest {
     }
 
     private void assertGivesUpOrdersAtStart(String id, NodeConfig config) throws Exception {
+        assertThat(recoveriesAtStart(id, config)).isZero();
+        awaitNoCopy(id, "orders");
+    }
+
+    private long recoveriesAtStart(String id, NodeConfig config) throws Exception {
         CompletableFuture<Long> recoveries = new CompletableFuture<>();
         hosts.put(
                 id,
@@ -400,8 +444,7 @@ class RecoverTest {
                         .onStart((group, node) -> recoveries.complete(
                                 node.status().configuration().recoveries()))
                         .start());
-        assertThat(recoveries.get(1, MINUTES)).isZero();
-        awaitNoCopy(id, "orders");
+        return recoveries.get(2, MINUTES);
     }
 
     private void join(String id, String contact) throws Exception {

@@ -1,7 +1,5 @@
 package io.raftlite.node.cli;
 
-import io.raftlite.Configuration;
-import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import io.raftlite.node.catalog.Catalog;
@@ -92,21 +90,7 @@ final class GroupsRecovery {
     private static Copy copy(String group, OfflineData data) throws IOException {
         RecoveredState state =
                 data.state().orElseThrow(() -> new IOException(data.damage().get(0)));
-        Configuration members = data.configuration().orElseThrow();
-        long index = DirectoryRecovery.configurationIndex(state);
-        // One copy is compared with no other, so its id may count as committed.
-        Copy.Log log = new Copy.Log(
-                DirectoryRecovery.last(state),
-                members,
-                index,
-                state.base().index(),
-                members.logId(),
-                Math.min(state.commitHint(), state.lastIndex()),
-                state.hardState().term());
-        String address =
-                members.member(data.birth().self()).map(Member::address).orElse("");
-        return new Copy(
-                group, "", data.birth(), address, data.incarnation(), log, 0, DirectoryRecovery.isPending(data));
+        return Copy.ofDirectory(group, "", data.birth(), data.incarnation(), state, DirectoryRecovery.isPending(data));
     }
 
     private List<GroupDecision> plan(List<Copy> copies) {

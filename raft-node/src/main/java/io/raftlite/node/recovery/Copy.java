@@ -4,8 +4,10 @@ import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.RecoveredState;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DirectoryRecovery;
 
 /**
  * What one node has of one group.
@@ -48,6 +50,22 @@ public record Copy(
             boolean isUnfounded = configuration.recoveries() == 0 && committedId == 0;
             return last.index() == 0 || (isUnfounded && last.index() <= Math.max(baseIndex, configurationIndex));
         }
+    }
+
+    /** Returns the copy in a directory whose log has not started. It is compared with no other copy, so its id counts as committed. */
+    public static Copy ofDirectory(
+            String group, String groupId, Birth birth, long incarnation, RecoveredState state, boolean isPending) {
+        Configuration members = DirectoryRecovery.latest(state);
+        Log log = new Log(
+                DirectoryRecovery.last(state),
+                members,
+                DirectoryRecovery.configurationIndex(state),
+                state.base().index(),
+                members.logId(),
+                Math.min(state.commitHint(), state.lastIndex()),
+                state.hardState().term());
+        String address = members.member(birth.self()).map(Member::address).orElse("");
+        return new Copy(group, groupId, birth, address, incarnation, log, 0, isPending);
     }
 
     /** Returns the node of a member. Release 1.1 gave the members of a group ids with the path of that group. */

@@ -251,7 +251,7 @@ final class GroupPlanner {
      * <p>The catalog records no terms. So a deposed leader with an uncommitted configuration of a higher index looks like a member
      * that was added again. Both count as current: giving up such a member would lose writes that it has.
      */
-    private static boolean isAfter(GroupEntry.Membership listed, Copy copy) {
+    static boolean isAfter(GroupEntry.Membership listed, Copy copy) {
         if (copy.isPending()) {
             return listed.index() > copy.last().index() || isLeftBehind(copy, listed);
         }

@@ -5,19 +5,21 @@ import io.raftlite.NodeId;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.catalog.GroupEntry.Membership;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.Survey.Response;
 import io.raftlite.node.recovery.SurvivorReport.Node;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Gathers the evidence about the nodes that a plan gives up, right before it is applied. Hours may have passed since the plan was
@@ -31,22 +33,17 @@ final class LostNodeProbe {
     /**
      * The copy that a plan is about to be applied to.
      *
-     * @param groupId its id in the catalog; empty if the catalog has not made it
-     * @param node the id of this node
      * @param listedIndex an index at which the catalog has listed the copy; 0 if none is known
      * @param lost the ids of the lost nodes of the plan
      */
-    record Target(
-            GroupOrder order, String clusterName, String groupId, String node, long listedIndex, Set<String> lost) {}
+    record Target(GroupOrder order, Copy copy, long listedIndex, Set<String> lost) {}
 
-    private final PeerApiClient peers;
-    private final Executor background;
+    private final Function<List<Node>, List<Response>> survey;
     private final Map<Node, Response> responses = new HashMap<>();
     private long askedNanos = System.nanoTime();
 
-    LostNodeProbe(PeerApiClient peers, Executor background) {
-        this.peers = peers;
-        this.background = background;
+    LostNodeProbe(Function<List<Node>, List<Response>> survey) {
+        this.survey = survey;
     }
 
     /**
@@ -59,45 +56,67 @@ final class LostNodeProbe {
             responses.clear();
             askedNanos = System.nanoTime();
         }
-        ask(others);
-        List<Node> all = Stream.concat(others.stream(), listedMembers(target, others))
-                .distinct()
-                .toList();
-        ask(all);
+        Set<Node> all = new LinkedHashSet<>(others);
+        List<Membership> listings;
+        do {
+            ask(all);
+            listings = listings(target, all);
+        } while (all.addAll(listedMembers(target, listings)));
+        Set<String> laterVoters = laterVoters(target, listings);
         SortedMap<NodeId, Evidence> evidence = new TreeMap<>();
         for (Node node : all) {
+            // A node that reports at one address need not respond at its others.
+            boolean mustRespond = laterVoters.contains(node.id())
+                    && (report(node).isPresent()
+                            || all.stream()
+                                    .noneMatch(other -> other.id().equals(node.id())
+                                            && report(other).isPresent()));
             Optional.ofNullable(responses.get(node))
                     .ifPresent(response -> evidence.merge(
                             NodeId.of(node.id()),
-                            evidence(response, target),
+                            evidence(response, target, mustRespond),
                             (one, other) -> one.hasLog() || other.equals(Evidence.UNREACHABLE) ? one : other));
         }
         return evidence;
     }
 
-    private void ask(List<Node> nodes) {
+    private void ask(Set<Node> nodes) {
         List<Node> unasked =
                 nodes.stream().filter(node -> !responses.containsKey(node)).toList();
-        Survey.ask(unasked, Survey.TIMEOUT, peers, background)
-                .forEach(response -> responses.put(response.asked(), response));
+        survey.apply(unasked).forEach(response -> responses.put(response.asked(), response));
+    }
+
+    private Optional<SurvivorReport> report(Node node) {
+        return Optional.ofNullable(responses.get(node)).flatMap(Response::report);
     }
 
     /** Lost nodes that were back may have moved the group to nodes of which only the other catalogs know. */
-    private Stream<Node> listedMembers(Target target, List<Node> asked) {
-        Configuration forced = target.order.forced().orElseThrow();
+    private List<Membership> listings(Target target, Set<Node> asked) {
         return asked.stream()
-                .flatMap(node -> Optional.ofNullable(responses.get(node))
-                        .flatMap(Response::report)
+                .flatMap(node -> report(node)
                         .flatMap(SurvivorReport::catalog)
-                        .flatMap(catalog -> entry(target, catalog))
+                        .flatMap(catalog -> catalog.group(target.order.group(), target.copy.groupId()))
                         .stream())
-                .flatMap(group -> group.members().addresses().entrySet().stream())
-                .map(member -> new Node(member.getKey(), member.getKey(), member.getValue()))
-                .filter(node -> !forced.isVoter(NodeId.of(node.id())));
+                .map(GroupEntry::members)
+                .toList();
     }
 
-    private static Optional<GroupEntry> entry(Target target, Catalog.State catalog) {
-        return catalog.group(target.order.group()).filter(group -> group.id().equals(target.groupId));
+    private static List<Node> listedMembers(Target target, List<Membership> listings) {
+        Configuration forced = target.order.forced().orElseThrow();
+        return listings.stream()
+                .flatMap(listed -> listed.addresses().entrySet().stream())
+                .map(member -> new Node(member.getKey(), member.getKey(), member.getValue()))
+                .filter(node -> !forced.isVoter(NodeId.of(node.id())))
+                .toList();
+    }
+
+    /** Returns the voters of configurations that the copy lacks, unless they are given up. They may have later writes. */
+    private static Set<String> laterVoters(Target target, List<Membership> listings) {
+        return listings.stream()
+                .filter(listed -> GroupPlanner.isAfter(listed, target.copy))
+                .flatMap(listed -> listed.voters().stream())
+                .filter(voter -> !target.lost.contains(voter))
+                .collect(Collectors.toSet());
     }
 
     /** Makes the next round ask these nodes again. */
@@ -105,7 +124,7 @@ final class LostNodeProbe {
         responses.keySet().removeIf(node -> nodes.contains(NodeId.of(node.id())));
     }
 
-    private static Evidence evidence(Response response, Target target) {
+    private static Evidence evidence(Response response, Target target, boolean mustRespond) {
         boolean isLost = target.lost.contains(response.asked().id());
         SurvivorReport report = response.report().orElse(null);
         if (report == null) {
@@ -113,10 +132,11 @@ final class LostNodeProbe {
             boolean isOfNode = response.refusal()
                     .filter(PeerApiClient.RefusedException::isOfNode)
                     .isPresent();
-            return isLost && isOfNode ? Evidence.STARTING : Evidence.UNREACHABLE;
+            return mustRespond || (isLost && isOfNode) ? Evidence.STARTING : Evidence.UNREACHABLE;
         }
         GroupOrder order = target.order;
-        if (isLost && report.unavailable().stream().anyMatch(copy -> isOf(target, copy.group(), copy.groupId()))) {
+        if ((isLost || mustRespond)
+                && report.unavailable().stream().anyMatch(copy -> isOf(target, copy.group(), copy.groupId()))) {
             return Evidence.STARTING;
         }
         if (report.catalog().filter(catalog -> isDeleted(target, catalog)).isPresent()) {
@@ -125,29 +145,38 @@ final class LostNodeProbe {
         }
         return report.copies().stream()
                 .filter(copy -> isOf(target, copy.group(), copy.groupId()) && !copy.isEmpty())
-                .filter(copy -> copy.birth().clusterName().equals(target.clusterName))
-                // The plan has judged the copies of the survivors. Only one that still serves the old cluster lacks the
-                // plan.
-                .filter(copy -> isLost
-                        || (order.retired().contains(copy.cluster())
-                                && !report.isolated().contains(copy.group())))
+                .filter(copy ->
+                        copy.birth().clusterName().equals(target.copy.birth().clusterName()))
+                .filter(copy -> isLost || continuesWithout(order, copy, report))
                 .map(copy -> Evidence.ofLog(copy.cluster().equals(order.cluster()), false, false))
                 .findFirst()
                 .orElse(Evidence.EMPTY);
     }
 
+    /** The plan has judged the copies of the survivors. One counts only if it still serves the old cluster, or follows another plan. */
+    private static boolean continuesWithout(GroupOrder order, Copy copy, SurvivorReport report) {
+        if (!order.retired().contains(copy.cluster())) {
+            return !copy.cluster().equals(order.cluster())
+                    && copy.configuration().recoveries() > 0;
+        }
+        return !report.isolated().contains(copy.group())
+                || report.staged().stream()
+                        .anyMatch(other -> other.group().equals(order.group())
+                                && !other.cluster().equals(order.cluster()));
+    }
+
     /** A stale catalog may have the leftover of an earlier group with the same name. */
     private static boolean isDeleted(Target target, Catalog.State catalog) {
-        return !target.groupId.isEmpty()
-                && entry(target, catalog).isEmpty()
+        return !target.copy.groupId().isEmpty()
+                && catalog.group(target.order.group(), target.copy.groupId()).isEmpty()
                 && catalog.leftoversOf(target.order.group())
                         .anyMatch(leftover -> leftover.index() > target.listedIndex
-                                && leftover.node().equals(target.node));
+                                && leftover.node().equals(target.copy.node()));
     }
 
     /** A name comes back after a delete. A copy without an id may have lost the file with it, so it counts. */
     private static boolean isOf(Target target, String group, String groupId) {
         return group.equals(target.order.group())
-                && (groupId.isEmpty() || target.groupId.isEmpty() || groupId.equals(target.groupId));
+                && (groupId.isEmpty() || target.copy.groupId().isEmpty() || groupId.equals(target.copy.groupId()));
     }
 }

@@ -39,7 +39,8 @@ public final class PlanApplier {
 
     private static final String ADVICE =
             "to keep the data there, repeat raft-client recover with only the nodes in --lost"
-                    + " that are still lost, if any; to give it up, stop those nodes; then restart this one";
+                    + " that are still lost, if any; to give it up, stop those nodes;"
+                    + " start one that is down, or name it in --lost; then restart this one";
 
     /** How long the start of a group waits for a lost node to open its copy. */
     private static final Duration MAX_START = Duration.ofMinutes(1);
@@ -82,7 +83,7 @@ public final class PlanApplier {
         this.plan = plan;
         this.peers = peers;
         this.background = background;
-        this.lostNodes = new LostNodeProbe(peers, background);
+        this.lostNodes = new LostNodeProbe(asked -> Survey.ask(asked, Survey.TIMEOUT, peers, background));
     }
 
     /**
@@ -101,18 +102,21 @@ public final class PlanApplier {
         Optional<GroupOrder> order = staged.order(group.group().name());
         Optional<Configuration> forced = order.flatMap(own -> own.forcedOn(birth, data.incarnation()));
         if (forced.isPresent()) {
-            Configuration own = DirectoryRecovery.latest(data.log().recovered());
-            LostNodeProbe.Target target = new LostNodeProbe.Target(
-                    order.get(),
-                    birth.clusterName(),
-                    groupIds.apply(group.group().name()),
-                    birth.self().value(),
-                    ListingFile.read(group.data()).map(ListingFile::index).orElse(0L),
-                    staged.lost());
+            String name = group.group().name();
+            Copy own = Copy.ofDirectory(
+                    name,
+                    groupIds.apply(name),
+                    birth,
+                    data.incarnation(),
+                    data.log().recovered(),
+                    DirectoryRecovery.isPending(data));
+            long listedIndex =
+                    ListingFile.read(group.data()).map(ListingFile::index).orElse(0L);
+            LostNodeProbe.Target target = new LostNodeProbe.Target(order.get(), own, listedIndex, staged.lost());
             // Lost nodes that have deleted or moved this group have no copy of it, but one of the catalog.
             Decision decision = group.group().isRunTime() ? held.get(Catalog.NAME) : null;
             if (decision == null) {
-                decision = awaitLostNodes(group, target, leftOut(own, forced.get()));
+                decision = awaitLostNodes(group, target, leftOut(own.configuration(), forced.get()));
             }
             if (decision.action() == Reason.Action.WAIT) {
                 held.put(group.group().name(), decision);
