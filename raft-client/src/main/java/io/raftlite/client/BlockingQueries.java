@@ -96,7 +96,7 @@ final class BlockingQueries {
 
     /** Fails the open waits. The client of a group does not own its connections, so their polls would continue. */
     void close() {
-        open.forEach(wait -> wait.completeExceptionally(ClientFutures.closed()));
+        ClientFutures.failAll(open, wait -> wait.completeExceptionally(ClientFutures.closed()));
     }
 
     private record OverHttp(ClientContext cluster) implements SharedPoll.Group<NodeResponse> {

@@ -325,7 +325,10 @@ final class LeaseRenewer {
         if (!reason.code().equals(ClientFutures.CLOSED)) {
             logger.warn("leases lost count={} reason={}", lost.size(), reason.getMessage());
         }
-        lost.forEach(lease -> lease.opened().completeExceptionally(reason));
+        // The calls that wait for a lease have callbacks, which may block too.
+        lost.stream()
+                .filter(lease -> !lease.opened().isDone())
+                .forEach(lease -> listeners.add(0, () -> lease.opened().completeExceptionally(reason)));
         return runListeners(listeners);
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
 
     /** The extra time after a deadline, in which a request that is in flight may still explain what is wrong. */
     private static final Duration GRACE = Duration.ofMillis(50);
+
+    /** Set while a thread sends the requests of other callers. */
+    private static final ThreadLocal<Boolean> SENDS_FOR_OTHERS = ThreadLocal.withInitial(() -> false);
 
     /** Runs a task after a pause. */
     interface Scheduler {
@@ -93,8 +97,48 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         } catch (RaftClientException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }
-        steps.forEach(Runnable::run);
+        if (steps.size() == 1) {
+            // The step is for the caller's own request, which has no callback yet.
+            steps.get(0).run();
+        } else {
+            run(steps);
+        }
         return queued.response;
+    }
+
+    static void run(List<Runnable> steps) {
+        if (steps.isEmpty()) {
+            return;
+        }
+        boolean before = SENDS_FOR_OTHERS.get();
+        SENDS_FOR_OTHERS.set(true);
+        try {
+            steps.forEach(Runnable::run);
+        } finally {
+            SENDS_FOR_OTHERS.set(before);
+        }
+    }
+
+    /**
+     * Runs a task that completes futures. A request may end before the step that sends it returns. Its callback may block, and this
+     * thread still has other steps and results, so another thread runs the task then.
+     */
+    void deliver(Runnable completion) {
+        if (SENDS_FOR_OTHERS.get()) {
+            timer.later(0, completion);
+        } else {
+            completion.run();
+        }
+    }
+
+    void fail(List<Waiting> requests, Function<Waiting, Throwable> reason) {
+        if (!requests.isEmpty()) {
+            deliver(() -> ClientFutures.failAll(requests, request -> {
+                if (!request.response.isDone()) {
+                    request.response.completeExceptionally(reason.apply(request));
+                }
+            }));
+        }
     }
 
     /** Returns all steps that are possible now. The caller must hold the lock, here and in the next three methods. */
@@ -226,14 +270,13 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
             late = take(request -> request.deadline.left(now).isZero());
             steps = nextSteps();
         }
-        steps.forEach(Runnable::run);
-        late.forEach(request -> request.response.completeExceptionally(notSent(request.deadline)));
+        run(steps);
+        fail(late, request -> notSent(request.deadline));
     }
 
     /** Fails the waiting requests of one client, which is closed. */
     void cancel(Sender sender) {
-        take(request -> request.sender == sender)
-                .forEach(request -> request.response.completeExceptionally(ClientFutures.closed()));
+        fail(take(request -> request.sender == sender), request -> ClientFutures.closed());
     }
 
     /** Fails the waiting requests and all later ones. */
@@ -243,6 +286,6 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
             isClosed = true;
             left = takeAll();
         }
-        left.forEach(request -> request.response.completeExceptionally(ClientFutures.closed()));
+        fail(left, request -> ClientFutures.closed());
     }
 }

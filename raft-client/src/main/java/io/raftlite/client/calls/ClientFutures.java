@@ -4,8 +4,11 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.batch.CallbackDispatcher;
 import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,8 @@ public final class ClientFutures {
 
     /** The error code with which a closed client fails all calls. */
     public static final String CLOSED = "closed";
+
+    private static final CallbackDispatcher FAILURES = new CallbackDispatcher();
 
     private final Executor executor;
     private final BooleanSupplier isClosed;
@@ -153,6 +159,20 @@ public final class ClientFutures {
         } catch (ExecutionException failure) {
             throw toClientException(failure.getCause());
         }
+    }
+
+    /**
+     * Fails calls together, so that the callback of one may wait for another. All have failed when this returns.
+     *
+     * @param fail fails the future of one call; may be repeated
+     */
+    public static <T> void failAll(Collection<T> calls, Consumer<T> fail) {
+        List<T> all = List.copyOf(calls);
+        if (all.size() > 1) {
+            FAILURES.dispatch(all.size(), i -> fail.accept(all.get(i)), () -> {});
+        }
+        // Another thread may have taken a call, and not failed it yet.
+        all.forEach(fail);
     }
 
     /** Returns the reason of a failed call. */

@@ -61,11 +61,11 @@ final class RequestQueue extends BoundedSendQueue {
             steps = nextSteps();
         }
         // Send the next requests first, because callbacks of the response may take long.
-        steps.forEach(Runnable::run);
+        run(steps);
         if (failure == null) {
-            request.response().complete(response);
+            deliver(() -> request.response().complete(response));
         } else {
-            request.response().completeExceptionally(ClientFutures.unwrap(failure));
+            deliver(() -> request.response().completeExceptionally(ClientFutures.unwrap(failure)));
         }
     }
 

@@ -132,8 +132,9 @@ final class SessionWriter extends BoundedSendQueue {
         Waiting write = dequeue();
         Optional<KnownIncarnation> ofVersions = write.request().incarnation();
         if (ofVersions.isPresent() && !ofVersions.get().isSameCluster(session.incarnation.disks())) {
-            return () -> write.response()
-                    .completeExceptionally(
+            return () -> fail(
+                    List.of(write),
+                    unused ->
                             new Refused("the session is of another cluster; nothing was done", OTHER_INCARNATION, ""));
         }
         Numbered next = session.number(write);
@@ -165,8 +166,7 @@ final class SessionWriter extends BoundedSendQueue {
                     ? new Refused(String.valueOf(reason.getMessage()), ErrorCodes.OVERLOADED, reason.hint())
                     : reason;
             // A frame of the store keeps the code, because it has a fallback that needs no session.
-            refused.forEach(write ->
-                    write.response().completeExceptionally(write.request().isStoreFrame() ? reason : shown));
+            fail(refused, write -> write.request().isStoreFrame() ? reason : shown);
         }
         advance();
     }
@@ -224,12 +224,12 @@ final class SessionWriter extends BoundedSendQueue {
             expired(numbered.session, numbered.sequence);
         }
         // Send the next requests first, because callbacks of the response may take long.
-        steps.forEach(Runnable::run);
+        run(steps);
         if (response != null) {
             numbered.write.request().incarnation().ifPresent(own -> own.update(numbered.session.incarnation.disks()));
-            numbered.write.response().complete(response);
+            deliver(() -> numbered.write.response().complete(response));
         } else if (!again && cause != null) {
-            numbered.write.response().completeExceptionally(cause);
+            deliver(() -> numbered.write.response().completeExceptionally(cause));
         }
     }
 

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads, and writes outside of sessions, when there are more than can be sent at once. */
 class RequestQueueTest {
@@ -25,12 +28,14 @@ class RequestQueueTest {
 
     private final List<Runnable> timers = new ArrayList<>();
 
+    private boolean respondsAtOnce;
+
     private RequestQueue queue(Duration timeout) {
         return new RequestQueue(
                 (request, deadline) -> {
                     CompletableFuture<NodeResponse> response = new CompletableFuture<>();
                     inFlight.add(response);
-                    return response;
+                    return respondsAtOnce ? CompletableFuture.completedFuture(RESPONSE) : response;
                 },
                 2,
                 (pause, task) -> timers.add(task),
@@ -105,5 +110,35 @@ class RequestQueueTest {
 
         assertThatThrownBy(waiting::join).hasMessageContaining("closed");
         assertThatThrownBy(queue.send(SCAN)::join).hasMessageContaining("closed");
+    }
+
+    @Test
+    void a_result_does_not_wait_for_the_callback_of_the_request_that_it_lets_go() {
+        RequestQueue queue = queue(Duration.ofMinutes(1));
+        CompletableFuture<NodeResponse> first = queue.send(SCAN);
+        assertThat(queue.send(SCAN)).isNotDone();
+        CompletableFuture<Boolean> seesFirst = queue.send(SCAN).thenApply(response -> first.isDone());
+        respondsAtOnce = true;
+
+        inFlight.get(0).complete(RESPONSE);
+        List.copyOf(timers).forEach(Runnable::run);
+
+        assertThat(seesFirst).isCompletedWithValue(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_callback_may_wait_for_a_request_that_fails_together_with_its_own(boolean isClosed) {
+        RequestQueue queue = queue(Duration.ofNanos(1));
+        sendTwo(queue);
+        CompletableFuture<NodeResponse> first = queue.send(SCAN);
+        CompletableFuture<Throwable> second = queue.send(SCAN).handle((response, failure) -> failure);
+        CompletableFuture<Throwable> awaited = first.handle(
+                (response, failure) -> second.orTimeout(20, TimeUnit.SECONDS).join());
+
+        Runnable end = isClosed ? queue::close : timers.get(0);
+        end.run();
+
+        assertThat(awaited.join()).isInstanceOf(Unavailable.class);
     }
 }
