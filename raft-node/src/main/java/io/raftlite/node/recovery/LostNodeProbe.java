@@ -65,12 +65,7 @@ final class LostNodeProbe {
         Set<String> laterVoters = laterVoters(target, listings);
         SortedMap<NodeId, Evidence> evidence = new TreeMap<>();
         for (Node node : all) {
-            // A node that reports at one address need not respond at its others.
-            boolean mustRespond = laterVoters.contains(node.id())
-                    && (report(node).isPresent()
-                            || all.stream()
-                                    .noneMatch(other -> other.id().equals(node.id())
-                                            && report(other).isPresent()));
+            boolean mustRespond = laterVoters.contains(node.id()) && !reportsOnlyElsewhere(node, all);
             Optional.ofNullable(responses.get(node))
                     .ifPresent(response -> evidence.merge(
                             NodeId.of(node.id()),
@@ -78,6 +73,14 @@ final class LostNodeProbe {
                             (one, other) -> one.hasLog() || other.equals(Evidence.UNREACHABLE) ? one : other));
         }
         return evidence;
+    }
+
+    /** A node that reports at one address need not respond at its others. */
+    private boolean reportsOnlyElsewhere(Node node, Set<Node> all) {
+        return report(node).isEmpty()
+                && all.stream()
+                        .anyMatch(other ->
+                                other.id().equals(node.id()) && report(other).isPresent());
     }
 
     private void ask(Set<Node> nodes) {
@@ -113,10 +116,16 @@ final class LostNodeProbe {
     /** Returns the voters of configurations that the copy lacks, unless they are given up. They may have later writes. */
     private static Set<String> laterVoters(Target target, List<Membership> listings) {
         return listings.stream()
-                .filter(listed -> GroupPlanner.isAfter(listed, target.copy))
-                .flatMap(listed -> listed.voters().stream())
+                .flatMap(listed -> listed.voters().stream().filter(voter -> mayBeLater(voter, listed, target.copy)))
                 .filter(voter -> !target.lost.contains(voter))
                 .collect(Collectors.toSet());
+    }
+
+    /** The catalog records no terms, so an index says nothing about the uncommitted entries of a copy: another leader may have replaced them. */
+    private static boolean mayBeLater(String voter, Membership listed, Copy copy) {
+        return GroupPlanner.isAfter(listed, copy)
+                || (listed.index() > copy.log().commitIndex()
+                        && !copy.configuration().isVoter(NodeId.of(voter)));
     }
 
     /** Makes the next round ask these nodes again. */

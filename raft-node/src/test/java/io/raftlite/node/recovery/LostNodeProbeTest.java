@@ -29,6 +29,7 @@ class LostNodeProbeTest {
     private static final Node C = node("C");
 
     private final Map<Node, SurvivorReport> reports = new HashMap<>();
+    private long commitIndex = 10;
     private Copy own = copy("old", 0, false);
 
     @ParameterizedTest
@@ -45,6 +46,22 @@ class LostNodeProbeTest {
         lists(C, "F", 11);
 
         assertThat(evidenceOf("F", C)).isEqualTo(Evidence.STARTING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, 3, UNREACHABLE",
+        "false, 4, STARTING",
+        "false, 5, STARTING",
+        "true, 3, UNREACHABLE",
+        "true, 4, STARTING"
+    })
+    void uncommitted_entries_hide_no_later_voter(boolean isPending, long index, Evidence.Kind expected) {
+        commitIndex = 3;
+        own = isPending ? copy("earlier", 1, true) : copy("old", 0, false);
+        lists(C, "F", index);
+
+        assertThat(evidenceOf("F", C).kind()).isEqualTo(expected);
     }
 
     @Test
@@ -121,9 +138,9 @@ class LostNodeProbeTest {
                 true);
     }
 
-    private static Copy copy(String cluster, long recoveries, boolean isPending) {
+    private Copy copy(String cluster, long recoveries, boolean isPending) {
         Birth birth = new Birth("raft/orders", cluster, NodeId.of("E"), Configuration.EMPTY);
-        Copy.Log log = new Copy.Log(new EntryId(10, 1), onlyE(recoveries), isPending ? 0 : 5, 0, 1, 10, 1);
+        Copy.Log log = new Copy.Log(new EntryId(10, 1), onlyE(recoveries), isPending ? 0 : 5, 0, 1, commitIndex, 1);
         return new Copy(GROUP, ID, birth, "", 1, log, 0, isPending);
     }
 
