@@ -12,6 +12,7 @@ import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.typed.Codec;
 import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,12 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which stalls take a node with three groups out of a load balancer. */
+/** Which stalls take a node with three groups out of a load balancer, and where its reads go. */
 class StalledMembersTest {
     private static final List<String> GROUPS = List.of("one", "two", "three");
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -66,13 +67,12 @@ class StalledMembersTest {
         public void restore(InputStream snapshot) {}
     }
 
-    @BeforeEach
-    void start() throws Exception {
+    private void start(UnaryOperator<NodeConfig.Builder> settings) throws Exception {
         nodes.reserve("A", "B", "C");
         for (String id : nodes.addresses().keySet()) {
             RaftGroups node = nodes.put(
                     id,
-                    RaftGroups.start(NodeConfig.builder("stalls", id, nodes.addresses())
+                    RaftGroups.start(settings.apply(NodeConfig.builder("stalls", id, nodes.addresses()))
                             .inMemory()
                             .build()));
             for (String group : GROUPS) {
@@ -122,6 +122,7 @@ class StalledMembersTest {
     @Test
     @Tag("long")
     void a_node_is_unready_once_most_of_its_groups_stall_alone_and_ready_again_after_that() throws Exception {
+        start(defaults -> defaults);
         hang("one", "C");
         hang("three", "A", "B", "C");
         awaitReadiness("C", "/groups/one/readyz", 503);
@@ -139,5 +140,18 @@ class StalledMembersTest {
 
         hanging.values().forEach(gate -> gate.complete(null));
         awaitReadiness("C", "/readyz?all", 200);
+    }
+
+    /** With this election timeout, the member notices its stall only after the first attempt has timed out. */
+    @Test
+    @Tag("long")
+    void a_typed_read_that_times_out_at_the_local_member_is_retried_at_another() throws Exception {
+        start(config -> config.electionTimeout(Duration.ofSeconds(6)).retryTimeout(Duration.ofSeconds(15)));
+        String follower = nodes.get("A").groups().get("one").status().isLeader() ? "B" : "A";
+        TypedGroup<Long, Long> group = nodes.get(follower).typed("one", Codec.of(Long.class), Codec.of(Long.class));
+        hanging.put(follower + "one", new CompletableFuture<>());
+        group.submit(1L).get(1, MINUTES);
+
+        assertThat(group.read(2L)).succeedsWithin(LIMIT).isEqualTo(2L);
     }
 }

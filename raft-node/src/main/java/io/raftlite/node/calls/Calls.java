@@ -255,6 +255,11 @@ public final class Calls implements AutoCloseable {
         return consistency == Consistency.STALE ? completer.relay(context.execute(read)) : call(reads, read, false);
     }
 
+    /** Makes one attempt of {@link #read(ByteBuffer)}, for a caller that can retry at another member. */
+    public CompletableFuture<Applied> tryRead(ByteBuffer query) {
+        return completer.relay(context.execute(new Call.Read(copy(query), Consistency.LINEARIZABLE, 0)));
+    }
+
     public CompletableFuture<Applied> change(ConfigurationChange change) {
         return call(others, new Call.Change(change), false);
     }

@@ -52,7 +52,7 @@ record LocalTarget(ServedNode node) implements Target {
 
     @Override
     public CompletableFuture<Applied> read(ByteBuffer query) {
-        return node.calls().read(query);
+        return node.calls().tryRead(query);
     }
 
     @Override

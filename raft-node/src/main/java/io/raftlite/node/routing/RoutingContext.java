@@ -81,6 +81,9 @@ final class RoutingContext implements CallContext {
     /** The members whose last attempt has failed, the latest one last. Guarded by itself. */
     private final List<Target> failed = new ArrayList<>();
 
+    /** Until then the local member goes last, because a read has timed out there. It may notice its stall only later. */
+    private volatile long avoidsLocalUntilNanos = System.nanoTime();
+
     RoutingContext(RoutingHost host, String group) {
         this.host = host;
         this.group = group;
@@ -115,9 +118,10 @@ final class RoutingContext implements CallContext {
         return targets;
     }
 
-    private static boolean isReady(ServedNode node) {
+    private boolean isReady(ServedNode node) {
         Status status = node.status();
-        return node.obstacle().isEmpty()
+        return nanoTime() - avoidsLocalUntilNanos >= 0
+                && node.obstacle().isEmpty()
                 && status.configuration().member(status.self()).isPresent();
     }
 
@@ -176,7 +180,7 @@ final class RoutingContext implements CallContext {
     @Override
     public CompletableFuture<Applied> execute(Call call) {
         if (call instanceof Call.Read read) {
-            return harmless(target -> target.read(read.query()));
+            return harmless(target -> read(target, read.query()));
         }
         if (call instanceof Call.Submit submit && submit.origin() instanceof Origin.Keyed key) {
             return submit(submit.command(), key);
@@ -186,6 +190,16 @@ final class RoutingContext implements CallContext {
             return harmless(target -> target.register().thenApply(session -> handle(new Opened(session, groupId))));
         }
         throw new IllegalArgumentException("this call cannot be routed: " + call);
+    }
+
+    private CompletableFuture<Applied> read(Target target, ByteBuffer query) {
+        return target.read(query).whenComplete((applied, failure) -> {
+            if (failure != null
+                    && target instanceof LocalTarget
+                    && Calls.reason(failure) instanceof RaftException.OutcomeUnknown) {
+                avoidsLocalUntilNanos = nanoTime() + host.timeout().toNanos();
+            }
+        });
     }
 
     /** Runs a keyed call, whose retries must not reach a later group with the same name: that one does not know the key. */
