@@ -196,7 +196,11 @@ final class GroupHistory {
     boolean hasLostDisk(NodeId node, Configuration configuration) {
         long bound = configuration.member(node).map(Member::incarnation).orElse(0L);
         if (bound != 0) {
-            return copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.isDestroyed());
+            // The checker has not seen a copy that a lost node has created after its return. Only a wipe replaces that.
+            boolean isUnseen = isRecovered() && copies.stream().noneMatch(copy -> copy.incarnation == bound);
+            return isUnseen
+                    ? copyAt(node).isPresent()
+                    : copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.isDestroyed());
         }
         // An unbound founder that starts late only joins, so it cannot stand in for a lost voter.
         boolean isUsable = copyAt(node)

@@ -254,12 +254,15 @@ final class LifecycleChecker {
             // may take another log.
             copy.logId = 0;
         }
-        if (status.configurationIndex() > group.committedIndex
-                && status.configurationIndex() <= status.commitIndex()
-                && copy.logId == group.firstLog()
-                && copy.isCurrent()
-                && configuration.recoveries() == group.committed.recoveries()
-                && !configuration.members().isEmpty()) {
+        // A leader may commit one change of members and append the next in the same step.
+        if (before.isLeader()
+                && before.term() == status.term()
+                && before.configurationIndex() < status.configurationIndex()
+                && !before.configuration().isJoint()
+                && isNewlyCommitted(copy, before)) {
+            committed(group, before);
+        }
+        if (isNewlyCommitted(copy, status)) {
             boolean grows =
                     configuration.members().size() > group.committed.members().size();
             committed(group, status);
@@ -291,6 +294,17 @@ final class LifecycleChecker {
             copy.forgottenIndex = 0;
             run.count(LifecycleSituation.OLD_COPY_CAUGHT_UP_BY_ITSELF, true);
         }
+    }
+
+    /** Returns whether the configuration of a status is committed by now, and later than the known one. */
+    private static boolean isNewlyCommitted(GroupCopy copy, Status status) {
+        GroupHistory group = copy.group;
+        return status.configurationIndex() > group.committedIndex
+                && status.configurationIndex() <= copy.status.commitIndex()
+                && copy.logId == group.firstLog()
+                && copy.isCurrent()
+                && status.configuration().recoveries() == group.committed.recoveries()
+                && !status.configuration().members().isEmpty();
     }
 
     private void identified(GroupCopy copy, long logId) {

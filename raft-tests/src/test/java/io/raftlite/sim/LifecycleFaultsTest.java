@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whole nodes under operators and faults. {@code -Draft.seed=N} runs one seed and prints its events, {@code -Draft.first=N} sets the
@@ -77,6 +79,16 @@ class LifecycleFaultsTest {
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
                     .containsAll(names("refusal ", REFUSALS.toArray()));
         }
+    }
+
+    /** In one run, a lost node returns, joins a group and is wiped. In the other, a removal follows a move within one step. */
+    @ParameterizedTest
+    @ValueSource(longs = {17988544000081L, 17988544000169L})
+    @Tag("long")
+    @Tag("search")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void the_checker_accounts_for_changes_that_no_status_shows(long seed) {
+        assertThat(new LifecycleSeedRunner(Map.of()).run(seed, 0).violation()).isEmpty();
     }
 
     @Test
