@@ -563,10 +563,10 @@ public final class RaftClient implements AutoCloseable {
     @Override
     public void close() {
         forgetExit();
-        sessions.close(cluster);
-        waits.close();
-        caller.close();
-        leases.withGroups().forEach(LeaseRenewer::close);
+        ClientFutures.closeAll(() -> sessions.close(cluster), waits::close, () -> {
+            caller.close();
+            leases.withGroups().forEach(LeaseRenewer::close);
+        });
     }
 
     private <T> CompletableFuture<T> call(Supplier<ClientRequest> request, Function<NodeResponse, T> done) {
@@ -733,7 +733,7 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** Sets a listener for expired sessions. It gets the id of the session, on a thread of the client. */
+        /** Sets a listener for expired sessions. It gets the id of the session, on a thread of the client. It must not block. */
         public Builder onSessionExpired(LongConsumer callback) {
             listener = Objects.requireNonNull(callback, "callback");
             return this;

@@ -175,6 +175,11 @@ public final class ClientFutures {
         all.forEach(fail);
     }
 
+    /** Runs the steps of a close in order, unless a callback blocks one. Each may be repeated. */
+    public static void closeAll(Runnable... steps) {
+        failAll(List.of(steps), Runnable::run);
+    }
+
     /** Returns the reason of a failed call. */
     public static RaftClientException toClientException(@Nullable Throwable failure) {
         Throwable cause = failure == null ? new IllegalStateException("no cause") : unwrap(failure);

@@ -5,6 +5,7 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,11 +87,12 @@ public final class ClientSessions {
 
     /** Fails the waiting requests of a client, and those of all groups if it is the owner. */
     public void close(ClientContext client) {
+        List<SessionWriter> owned = new ArrayList<>();
         if (client.caller() == connections.caller()) {
-            own.session.ifPresent(SessionWriter::close);
-            allGroups().forEach(group -> group.session.ifPresent(SessionWriter::close));
+            own.session.ifPresent(owned::add);
+            allGroups().forEach(group -> group.session.ifPresent(owned::add));
         }
-        client.commands().close();
+        ClientFutures.closeAll(() -> ClientFutures.failAll(owned, SessionWriter::close), client.commands()::close);
     }
 
     private synchronized List<Shared> allGroups() {

@@ -63,7 +63,6 @@ public final class CommandSender {
 
     /** Fails the requests of this client that wait. */
     public void close() {
-        session.ifPresent(shared -> shared.cancel(sender));
-        leader.close();
+        ClientFutures.closeAll(() -> session.ifPresent(shared -> shared.cancel(sender)), leader::close);
     }
 }

@@ -129,7 +129,6 @@ public final class LeaderCaller {
 
     /** Fails the queued requests, and all later ones. */
     public void close() {
-        unbatched.close();
-        batched.close();
+        ClientFutures.closeAll(unbatched::close, batched::close);
     }
 }

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -61,6 +62,10 @@ public final class HttpCaller implements AutoCloseable {
 
     /** Leaves threads for requests while the allowed numbers of waiters, long polls and callbacks all block. */
     private static final int MAX_THREADS = 4_096;
+
+    /** Runs the tasks that are due after a close. They may run callbacks, which must not block the timer of all clients. */
+    private static final Executor AFTER_CLOSE = new ThreadPoolExecutor(
+            0, MAX_THREADS, 100, TimeUnit.MILLISECONDS, new SynchronousQueue<>(), HttpCaller::newThread);
 
     private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
     public static final int MAX_BODY_BYTES = 64 << 20;
@@ -191,11 +196,8 @@ public final class HttpCaller implements AutoCloseable {
         this.security = security;
         this.timeout = timeout;
         this.endpoints = endpoints;
-        this.threads = new ThreadPoolExecutor(0, MAX_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-            Thread thread = new Thread(task, "raft-client");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.threads = new ThreadPoolExecutor(
+                0, MAX_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), HttpCaller::newThread);
         Dispatcher dispatcher = new Dispatcher(threads);
         // Most requests go to the leader, which is one host. With a lower limit for each host, OkHttp would search all
         // waiting requests after each response.
@@ -227,6 +229,12 @@ public final class HttpCaller implements AutoCloseable {
                 .eventListenerFactory(HttpCaller::progress);
         HttpRetries.off(client);
         this.client = (endpoints.hasEncrypted() ? security.secure(client) : client).build();
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "raft-client");
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** Returns the hosts in lower case, as OkHttp looks them up. */
@@ -442,20 +450,32 @@ public final class HttpCaller implements AutoCloseable {
      * has other work. After {@link #close}, it runs on the calling thread, where its requests fail at once.
      */
     public void execute(Runnable task) {
+        execute(task, Runnable::run);
+    }
+
+    private void execute(Runnable task, Executor afterClose) {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
             if (threads.isShutdown()) {
-                task.run();
+                afterClose.execute(task);
             } else {
-                Timer.OF_CLIENTS.after(THREAD_PAUSE.toNanos(), () -> execute(task));
+                later(THREAD_PAUSE.toNanos(), task);
             }
         }
     }
 
     /** Runs a task on a thread of this caller after a pause. */
     public void later(long pauseNanos, Runnable task) {
-        Timer.OF_CLIENTS.after(pauseNanos, () -> execute(task));
+        Timer.OF_CLIENTS.after(pauseNanos, () -> execute(task, this::runAfterClose));
+    }
+
+    private void runAfterClose(Runnable task) {
+        try {
+            AFTER_CLOSE.execute(task);
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            later(THREAD_PAUSE.toNanos(), task);
+        }
     }
 
     /** Sets the listener of this caller, and of those that will share its connections. */

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -81,6 +82,19 @@ class SessionWriterTest {
 
     private static long number(JsonObject json, String name) {
         return Json.number(json, name) % SessionWriter.FIRST_STEP;
+    }
+
+    @Test
+    void the_callback_of_a_write_that_a_close_fails_may_wait_for_a_read() {
+        first.silentFor("/api/v1/sessions").silentFor("/submit");
+        RaftClient client = client(Duration.ofMinutes(5), first.url());
+        CompletableFuture<Throwable> read = client.get("x").handle((value, failure) -> failure);
+        CompletableFuture<Throwable> awaited = client.set("x", "1")
+                .handle((done, failure) -> read.orTimeout(20, TimeUnit.SECONDS).join());
+
+        client.close();
+
+        assertThat(awaited.join()).isInstanceOf(RaftClientException.class);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftlite.client.FakeNode;
+import io.raftlite.common.Timer;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +15,8 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -108,5 +111,23 @@ class HttpCallerTest {
             assertThat(first.join().status()).isEqualTo(200);
             assertThat(node.received("/late")).isEmpty();
         }
+    }
+
+    @Test
+    void a_task_that_is_due_after_the_close_does_not_block_the_timer() {
+        HttpCaller closed = new HttpCaller(
+                Duration.ofSeconds(1),
+                Optional.empty(),
+                new Endpoints(List.of(FakeNode.dead())),
+                FakeNode.noSecurity(),
+                false);
+        CompletableFuture<Thread> ofTimer = new CompletableFuture<>();
+        CompletableFuture<Thread> ofTask = new CompletableFuture<>();
+        closed.close();
+
+        closed.later(0, () -> ofTask.complete(Thread.currentThread()));
+        Timer.OF_CLIENTS.after(0, () -> ofTimer.complete(Thread.currentThread()));
+
+        assertThat(ofTask.join()).isNotSameAs(ofTimer.join());
     }
 }
