@@ -113,19 +113,21 @@ final class LostNodeProbe {
                 .toList();
     }
 
-    /** Returns the voters of configurations that the copy lacks, unless they are given up. They may have later writes. */
+    /** Returns the voters of configurations that the copy may lack, unless they are given up. They may have later writes. */
     private static Set<String> laterVoters(Target target, List<Membership> listings) {
         return listings.stream()
-                .flatMap(listed -> listed.voters().stream().filter(voter -> mayBeLater(voter, listed, target.copy)))
+                .filter(listed -> mayBeLater(listed, target.copy))
+                .flatMap(listed -> listed.voters().stream())
                 .filter(voter -> !target.lost.contains(voter))
                 .collect(Collectors.toSet());
     }
 
     /** The catalog records no terms, so an index says nothing about the uncommitted entries of a copy: another leader may have replaced them. */
-    private static boolean mayBeLater(String voter, Membership listed, Copy copy) {
-        return GroupPlanner.isAfter(listed, copy)
-                || (listed.index() > copy.log().commitIndex()
-                        && !copy.configuration().isVoter(NodeId.of(voter)));
+    private static boolean mayBeLater(Membership listed, Copy copy) {
+        boolean isSameHistory =
+                copy.isPending() || listed.recoveries() == copy.configuration().recoveries();
+        long commitIndex = Math.max(copy.log().commitIndex(), copy.log().baseIndex());
+        return GroupPlanner.isAfter(listed, copy) || (isSameHistory && listed.index() > commitIndex);
     }
 
     /** Makes the next round ask these nodes again. */

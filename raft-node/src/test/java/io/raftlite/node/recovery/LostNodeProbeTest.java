@@ -64,6 +64,19 @@ class LostNodeProbeTest {
         assertThat(evidenceOf("F", C).kind()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, STARTING", "4, 0, UNREACHABLE", "0, 1, UNREACHABLE"})
+    void a_voter_of_the_own_uncommitted_configuration_must_respond_unless_its_listing_is_older(
+            long baseIndex, long recoveries, Evidence.Kind expected) {
+        Configuration withF =
+                new Configuration(List.of(Member.of(NodeId.of("F"), "F", Member.Kind.VOTER)), List.of(), recoveries);
+        Copy.Log log = new Copy.Log(own.last(), withF, 5, baseIndex, 1, 0, 1);
+        own = new Copy(GROUP, ID, own.birth(), "", 1, log, 0, false);
+        lists(C, "F", 4);
+
+        assertThat(evidenceOf("F", C).kind()).isEqualTo(expected);
+    }
+
     @Test
     void a_later_voter_may_respond_at_another_address() {
         Node moved = new Node("F", "F", "http://elsewhere");
