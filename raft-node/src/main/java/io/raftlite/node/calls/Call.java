@@ -145,15 +145,14 @@ public sealed interface Call {
     }
 
     /** Queries the state machine of this node, after it has applied {@code minIndex}. */
-    record Read(ByteBuffer query, Consistency consistency, long minIndex) implements Call {
-        @Override
-        public void execute(Replica replica, CompletableFuture<Applied> result) {
-            replica.read(query, consistency, minIndex, new ResultRelay(result));
+    record Read(ByteBuffer query, Consistency consistency, long minIndex, boolean isRepeatable) implements Call {
+        public Read(ByteBuffer query, Consistency consistency, long minIndex) {
+            this(query, consistency, minIndex, true);
         }
 
         @Override
-        public boolean isRepeatable() {
-            return true;
+        public void execute(Replica replica, CompletableFuture<Applied> result) {
+            replica.read(query, consistency, minIndex, new ResultRelay(result));
         }
 
         @Override

@@ -255,9 +255,9 @@ public final class Calls implements AutoCloseable {
         return consistency == Consistency.STALE ? completer.relay(context.execute(read)) : call(reads, read, false);
     }
 
-    /** Makes one attempt of {@link #read(ByteBuffer)}, for a caller that can retry at another member. */
+    /** Like {@link #read(ByteBuffer)}, but a timeout is not retried, because the caller can ask another member. */
     public CompletableFuture<Applied> tryRead(ByteBuffer query) {
-        return completer.relay(context.execute(new Call.Read(copy(query), Consistency.LINEARIZABLE, 0)));
+        return call(reads, new Call.Read(copy(query), Consistency.LINEARIZABLE, 0, false), false);
     }
 
     public CompletableFuture<Applied> change(ConfigurationChange change) {

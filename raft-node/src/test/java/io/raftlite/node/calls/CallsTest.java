@@ -665,4 +665,17 @@ class CallsTest {
 
         assertThat(context.next().calls()).containsExactly(new Call.Read(bytes("q"), Consistency.STALE, 7));
     }
+
+    @Test
+    void a_stop_waits_for_a_read_that_is_not_retried() {
+        context.lead(B);
+        CompletableFuture<Applied> open = calls.tryRead(bytes("q"));
+
+        calls.refuse();
+
+        assertThat(calls.isIdle()).isFalse();
+        assertThat(failure(calls.tryRead(bytes("q")))).isEqualTo(RaftException.NodeStopped.class);
+        context.next().respond(7);
+        assertThat(open).isCompleted();
+    }
 }
