@@ -196,10 +196,12 @@ final class GroupHistory {
     boolean hasLostDisk(NodeId node, Configuration configuration) {
         long bound = configuration.member(node).map(Member::incarnation).orElse(0L);
         if (bound != 0) {
-            // The checker has not seen a copy that a lost node has created after its return. Only a wipe replaces that.
-            boolean isUnseen = isRecovered() && copies.stream().noneMatch(copy -> copy.incarnation == bound);
+            // The checker has not seen a copy that a lost node has created after its return.
+            boolean isUnseen = copies.stream().noneMatch(copy -> copy.incarnation == bound);
             return isUnseen
-                    ? copyAt(node).isPresent()
+                    ? copyAt(node)
+                            .filter(copy -> copy.host.wasWipedAfterReturn())
+                            .isPresent()
                     : copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.isDestroyed());
         }
         // An unbound founder that starts late only joins, so it cannot stand in for a lost voter.

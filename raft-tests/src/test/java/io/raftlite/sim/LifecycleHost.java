@@ -72,6 +72,8 @@ final class LifecycleHost implements SimMachine {
     private boolean hangsMachines;
     private boolean isLost;
     private boolean hasReturned;
+
+    private boolean wasWipedAfterReturn;
     private boolean hasJoinedRestoredFounder;
     private boolean mayReturn = true;
     private boolean isOff;
@@ -332,6 +334,7 @@ final class LifecycleHost implements SimMachine {
     void wipe(long downNanos) {
         end(false);
         note(() -> "loses its disk");
+        wasWipedAfterReturn |= isLost && hasReturned;
         run.checker().requireTrash(this);
         copies.values().forEach(run.checker()::wiped);
         copies.clear();
@@ -354,6 +357,10 @@ final class LifecycleHost implements SimMachine {
         wipe(downNanos);
         note(() -> "gets --restore");
         ownBackup = Optional.of(backup);
+    }
+
+    boolean wasWipedAfterReturn() {
+        return wasWipedAfterReturn;
     }
 
     Optional<byte[]> ownBackup() {
