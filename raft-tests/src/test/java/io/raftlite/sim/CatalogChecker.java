@@ -163,6 +163,8 @@ final class CatalogChecker {
                 run.count(LifecycleSituation.NAME_USED_AGAIN, log.deleteIndexes.containsKey(entry.name()));
                 group.hadFixedRival = state.nodes().values().stream()
                         .anyMatch(node -> node.kinds().contains("fixed:" + entry.name()));
+                group.followsLateRegistration =
+                        !group.hadFixedRival && checker.oldCommands().hasFreedName(state, entry.name());
                 // A group reports itself to a recovered catalog that lacks it.
                 created(group, entry, isReplayed || (log.lostIndex > 0 && group.createdIndex > 0));
                 group.createdIndex = state.index();

@@ -71,6 +71,9 @@ final class GroupHistory {
     /** Whether a node had registered its name for a fixed group when the catalog created it. */
     boolean hadFixedRival;
 
+    /** Whether its name was free at that time only because of a late registration. */
+    boolean followsLateRegistration;
+
     /** Whether it has left the catalog. */
     boolean isDeleted;
 

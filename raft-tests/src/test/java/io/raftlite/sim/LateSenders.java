@@ -78,6 +78,7 @@ final class LateSenders {
         CatalogCommand command = random.oneOf(commands);
         RaftNode node = catalog.node;
         run.note(() -> catalog + " sends again: " + command);
+        old.sentAgain(command);
         run.count(LifecycleSituation.OLD_COMMAND_SENT, true);
         catalog.host.jvm().enter(() -> {
             var unused = node.submit(old.encode(command));

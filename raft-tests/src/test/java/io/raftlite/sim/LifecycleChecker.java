@@ -572,7 +572,7 @@ final class LifecycleChecker {
         List<GroupHistory> all = bearers(copy);
         return all.contains(group)
                 && all.subList(all.indexOf(group) + 1, all.size()).stream()
-                        .anyMatch(later -> !hasLeftWithName(group, later) && !hasLeftWithName(later, group));
+                        .anyMatch(later -> !hasLostName(group, later) && !hasLostName(later, group));
     }
 
     /** Lets the earlier groups with its name come back, because a recovery has lost a group. */
@@ -586,13 +586,16 @@ final class LifecycleChecker {
         return bearers.computeIfAbsent(new Name(catalogLog, copy.group.name), none -> new ArrayList<>());
     }
 
-    /** Returns whether the catalog has forgotten the name of a fixed group, because its nodes were removed from the cluster. */
-    private boolean hasLeftWithName(GroupHistory fixed, GroupHistory created) {
+    /** Returns whether the catalog has forgotten the name of a fixed group. */
+    private boolean hasLostName(GroupHistory fixed, GroupHistory created) {
         return run.excuse(
-                LifecycleExcuse.NAME_OF_REMOVED_FIXED_GROUP,
-                !fixed.isRunTime
-                        && !created.hadFixedRival
-                        && fixed.copies.stream().anyMatch(copy -> everRemoved.contains(copy.id())));
+                        LifecycleExcuse.NAME_OF_REMOVED_FIXED_GROUP,
+                        !fixed.isRunTime
+                                && !created.hadFixedRival
+                                && fixed.copies.stream().anyMatch(copy -> everRemoved.contains(copy.id())))
+                || run.excuse(
+                        LifecycleExcuse.NAME_FREED_BY_LATE_REGISTRATION,
+                        !fixed.isRunTime && created.followsLateRegistration);
     }
 
     /** Returns whether the catalog has stopped waiting for a member of a deleted group, and this node cannot have learned of it. */

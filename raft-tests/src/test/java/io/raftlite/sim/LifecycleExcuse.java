@@ -59,6 +59,14 @@ enum LifecycleExcuse {
     NAME_OF_REMOVED_FIXED_GROUP,
 
     /**
+     * A late registration has replaced the one with the name of a fixed group, and its node has not corrected that yet. Earlier
+     * releases apply each registration, so the catalog cannot refuse one.
+     *
+     * <p>Excused: a run-time group that is created then gets the name. Still checked: both groups keep their writes.
+     */
+    NAME_FREED_BY_LATE_REGISTRATION,
+
+    /**
      * A majority is wiped, and nobody recovers.
      *
      * <p>Excused: liveness. All of safety must still hold.

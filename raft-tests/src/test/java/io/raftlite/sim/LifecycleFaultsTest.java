@@ -92,6 +92,18 @@ class LifecycleFaultsTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("search")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void both_groups_keep_their_writes_if_a_late_registration_frees_a_name() {
+        LifecycleSeedRunner.Result result = new LifecycleSeedRunner(Map.of()).run(17988646820038L, 0);
+
+        assertThat(result.violation()).isEmpty();
+        assertThat(result.counts().keySet())
+                .anyMatch(what -> what.contains(LifecycleExcuse.NAME_FREED_BY_LATE_REGISTRATION.name()));
+    }
+
+    @Test
     void an_excuse_for_safety_fails_only_an_everyday_run() {
         LifecycleRun withDisasters = LifecycleRun.of(2);
         LifecycleRun everyday = LifecycleRun.of(3);

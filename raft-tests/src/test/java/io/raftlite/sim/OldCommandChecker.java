@@ -5,10 +5,12 @@ import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.catalog.SimulatedCatalog;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks that a command which the catalog has applied changes nothing when it comes again, however late. Few of those that {@link
@@ -21,6 +23,8 @@ final class OldCommandChecker {
 
     /** The commands of the catalog's first log, each with an index by which it was applied. */
     private final Map<CatalogCommand, Long> applied = new LinkedHashMap<>();
+
+    private final Set<CatalogCommand> sentAgain = new HashSet<>();
 
     OldCommandChecker(LifecycleRun run, LifecycleChecker checker) {
         this.run = run;
@@ -51,6 +55,18 @@ final class OldCommandChecker {
 
     List<CatalogCommand> commands() {
         return List.copyOf(applied.keySet());
+    }
+
+    void sentAgain(CatalogCommand command) {
+        sentAgain.add(command);
+    }
+
+    /** Returns whether a node has registered a fixed group, and the catalog has a repeated registration of that node now. */
+    boolean hasFreedName(Catalog.State state, String group) {
+        return applied.keySet().stream()
+                .anyMatch(command -> command instanceof CatalogCommand.Register node
+                        && node.fixedGroups().contains(group)
+                        && sentAgain.contains(state.nodes().get(node.node())));
     }
 
     ByteBuffer encode(CatalogCommand command) {
