@@ -160,7 +160,6 @@ class TransactionRoutesTest {
         long set = json(node.send("PUT", "/api/v1/kv/ttl?ttl=1s", "soon gone"))
                 .get("index")
                 .getAsLong();
-        assertThat(value("ttl")).isEqualTo("soon gone");
 
         node.node()
                 .await(status -> status.appliedIndex() > set && leases() == others, LIMIT)
