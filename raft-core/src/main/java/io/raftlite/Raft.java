@@ -347,6 +347,17 @@ public final class Raft {
         }
     }
 
+    /**
+     * Makes this server a follower without a leader, in the same term. Unless its {@linkplain #limitPriority priority} is 0, it may lead
+     * again after an election timeout.
+     */
+    public void stepDown() {
+        if (halted == null) {
+            server.quiescence().recordActivity(NodeId.NONE);
+            server.becomeFollower(server.term(), NodeId.NONE, "asked to step down");
+        }
+    }
+
     /** Starts an election with a pre-vote, if this server may; a candidate continues unchanged. */
     public void campaign() {
         if (halted == null

@@ -4,5 +4,5 @@ package io.raftlite.bootstrap;
 public interface DiskProbe {
 
     /** See {@link MemberBootstrap.Host#askMembers}. */
-    void askMembers(long overruledDisk);
+    void askMembers(RecoveryNotice notice);
 }

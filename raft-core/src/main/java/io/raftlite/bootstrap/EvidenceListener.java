@@ -20,4 +20,7 @@ public interface EvidenceListener {
 
     /** Receives the disk whose recovery a member has {@linkplain KnownRecovery#isOverruled overruled}; 0 if there is none any more. */
     default void onOverruled(NodeId member, long survivorDisk) {}
+
+    /** Receives the proof of another member, if it may be newer than that of this one. */
+    default void onProof(BindingProof proof) {}
 }

@@ -1,8 +1,6 @@
 package io.raftlite.bootstrap;
 
 import io.raftlite.Configuration;
-import io.raftlite.Member;
-import io.raftlite.NodeId;
 import java.util.Optional;
 
 /**
@@ -18,11 +16,13 @@ public record KnownRecovery(long survivorDisk, long recoveries, boolean isOverru
         return new KnownRecovery(survivorDisk, recoveries, true);
     }
 
-    /** Returns the member that was recovered; empty once it is removed, or has another disk. */
-    public Optional<NodeId> survivorIn(Configuration configuration) {
+    /** Names the member that was recovered. Empty once an overruled one is removed, or has another disk. */
+    public Optional<String> survivorIn(Configuration configuration) {
         return configuration.members().stream()
                 .filter(member -> member.incarnation() == survivorDisk)
-                .map(Member::id)
-                .findFirst();
+                .map(member -> member.id().value())
+                .findFirst()
+                // A forwarded proof may be of a member that this one has never heard of.
+                .or(() -> isOverruled ? Optional.empty() : Optional.of("a member"));
     }
 }

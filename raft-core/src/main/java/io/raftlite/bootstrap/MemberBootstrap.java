@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +42,14 @@ public final class MemberBootstrap {
         /**
          * Makes the transport ask all members for their disks; must not block.
          *
-         * @param overruledDisk what its requests report from now on; see {@link EvidenceListener#onOverruled}
+         * @param notice what its requests and responses report from now on
          */
-        default void askMembers(long overruledDisk) {}
+        default void askMembers(RecoveryNotice notice) {}
+
+        /** See {@link OwnRecovery#isHeld}. */
+        default boolean isHeld() {
+            return false;
+        }
 
         BootstrapGuard.Timeouts timeouts();
 
@@ -79,6 +85,7 @@ public final class MemberBootstrap {
             Configuration initial,
             boolean isWiped,
             Optional<KnownRecovery> recovery,
+            BindingProof proof,
             LogLimit lines) {}
 
     private static final Logger logger = LoggerFactory.getLogger(MemberBootstrap.class);
@@ -127,7 +134,13 @@ public final class MemberBootstrap {
         }
         Status first = replica.status();
         this.recovery = new RecoveryGuard(
-                first, settings.recovery, settings.config.electionTimeout(), clock, effects::release, host::askMembers);
+                first,
+                settings.recovery,
+                settings.proof,
+                settings.config.electionTimeout(),
+                clock,
+                effects::release,
+                host::askMembers);
         // A member that has joined may still replay the configurations from before a recovery.
         boolean isMember = first.configuration()
                 .member(first.self())
@@ -156,16 +169,24 @@ public final class MemberBootstrap {
         }
     }
 
+    /** Lets the guard take evidence of a recovery. A binding proof ends the leadership before the next request of this step. */
+    public void onRecoveryEvidence(Consumer<RecoveryGuard> evidence) {
+        evidence.accept(recovery);
+        if (recovery.isBound()) {
+            executeRecovery(replica.status());
+        }
+    }
+
     private void executeRecovery(Status status) {
         // The only voter needs no message, so the guard cannot stop it.
         boolean waitsAlone =
                 recovery.holdsElections() && status.configuration().voters().equals(List.of(status.self()));
-        replica.holdBack(waitsAlone, recovery.isLeftBehind());
+        replica.holdBack(waitsAlone || recovery.isBound() || host.isHeld(), recovery.isLeftBehind() || host.isHeld());
         if (recovery.known().equals(loggedRecovery)) {
             return;
         }
         loggedRecovery = recovery.known();
-        Optional<NodeId> survivor = loggedRecovery.flatMap(known -> known.survivorIn(status.configuration()));
+        Optional<String> survivor = loggedRecovery.flatMap(known -> known.survivorIn(status.configuration()));
         if (survivor.isPresent() && settings.lines.takeLine(LogLimit.WARNING)) {
             logger.warn(
                     "{} [MEMBER] {} was recovered without this member, which {}",
@@ -173,11 +194,11 @@ public final class MemberBootstrap {
                     survivor.get(),
                     recovery.isLeftBehind()
                             ? "therefore serves nobody; let it join that cluster on an empty directory, or if the recovery was a mistake, stop it and run raft-node reinstate"
-                            : "keeps serving; unless that is a drill, two clusters take writes, and you must stop one");
+                            : "keeps serving; if both clusters run, you must stop one");
         }
     }
 
-    /** Returns what takes the evidence of a recovery that has left this member out. */
+    /** Returns what knows of a recovery that has left this member out. */
     public RecoveryGuard recovery() {
         return recovery;
     }
@@ -190,7 +211,7 @@ public final class MemberBootstrap {
 
     /** Returns whether a message may reach the replica now. */
     public boolean passes(Message message) {
-        return recovery.passes(message) && guard.passes(message);
+        return !host.isHeld() && recovery.passes(message) && guard.passes(message);
     }
 
     /** See {@link EvidenceListener#onResponse}. Throws the cause if the member must halt. */

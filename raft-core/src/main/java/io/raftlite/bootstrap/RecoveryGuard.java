@@ -2,6 +2,7 @@ package io.raftlite.bootstrap;
 
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
+import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
@@ -13,12 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * Keeps a lost majority that returns from electing a leader beside the recovered cluster. It only delays or drops the messages of
- * elections, which the protocol always tolerates. Not thread-safe.
+ * Keeps a lost majority that returns from serving beside the recovered cluster. It only delays or drops messages, and makes a leader step
+ * down, which the protocol always tolerates. Not thread-safe.
  *
  * <pre>
  *   A, C   {A B C}          had no power, and start again; they ask B before they vote
@@ -28,9 +28,12 @@ import java.util.stream.Stream;
  * <p><b>The proof names a disk.</b> Cluster ids repeat, and a recovery changes the log id. But a disk that our configuration records has
  * had our log. If it counts more recoveries than we do, that log has continued without us.
  *
- * <p><b>A drill gives the same proof,</b> and must not stop production. So the proof binds only a member that has known no leader since
- * its start. One that has a leader <em>overrules</em> it, and says so in its requests. The member that was down during the drill sees the
- * proof first, and the leader or that word later. That is why the proof is no {@link io.raftlite.Outdated}, which would be final.
+ * <p><b>A {@link BindingProof} stops every member that learns of it,</b> and the members forward it. Only an operator outranks it. That is
+ * why the proof is no {@link io.raftlite.Outdated}, which would be final.
+ *
+ * <p><b>Any other recovery may be a drill:</b> one of release 1.7, of a driver, or at another address. Its proof stops only a member that
+ * has known no leader since its start. One that has a leader <em>overrules</em> it, and says so in its requests. Members of 1.7 know only
+ * this kind, so the {@link KnownRecovery} also mirrors a binding proof for them.
  */
 public final class RecoveryGuard {
 
@@ -43,7 +46,7 @@ public final class RecoveryGuard {
     private final long timeoutNanos;
     private final Clock clock;
     private final Consumer<Message> release;
-    private final LongConsumer ask;
+    private final Consumer<RecoveryNotice> ask;
 
     private final Map<NodeId, PeerDisk> responses = new TreeMap<>();
 
@@ -55,13 +58,14 @@ public final class RecoveryGuard {
 
     private Status status;
     private Optional<KnownRecovery> known;
+    private BindingProof binding;
     private boolean isStarting;
     private boolean awaitsResponses;
     private boolean hasNews = true;
     private long deadlineNanos = Long.MAX_VALUE;
     private long pendingDeadlineNanos = Long.MAX_VALUE;
     private long nextAskNanos = Long.MIN_VALUE;
-    private long announcedDisk;
+    private RecoveryNotice announced = RecoveryNotice.NONE;
 
     /**
      * @param first the status before the first step
@@ -71,12 +75,17 @@ public final class RecoveryGuard {
     RecoveryGuard(
             Status first,
             Optional<KnownRecovery> stored,
+            BindingProof storedProof,
             Duration electionTimeout,
             Clock clock,
             Consumer<Message> release,
-            LongConsumer ask) {
+            Consumer<RecoveryNotice> ask) {
         this.status = first;
         this.known = stored.filter(this::isOfThisLog);
+        // After a rollback, release 1.7 may have reinstated this member. If not, the survivor gives its proof again.
+        this.binding = storedProof.binds() && !isLeftBehind()
+                ? new BindingProof(0, EntryId.ZERO, storedProof.reinstatedAt())
+                : storedProof;
         this.timeoutNanos = electionTimeout.toNanos();
         this.clock = clock;
         this.release = release;
@@ -105,8 +114,23 @@ public final class RecoveryGuard {
     public void onOverruled(NodeId member, long survivorDisk) {
         overruledBy.put(member, survivorDisk);
         // The survivor's last response may be from before that change.
-        ask.accept(announcedDisk);
+        ask.accept(announced);
         hasNews = true;
+    }
+
+    /** See {@link EvidenceListener#onProof}. */
+    public void onProof(BindingProof proof) {
+        merge(proof);
+        hasNews = true;
+    }
+
+    private void merge(BindingProof proof) {
+        boolean wasBound = isBound();
+        binding = binding.merge(proof);
+        if (wasBound || isBound()) {
+            known = Optional.of(new KnownRecovery(
+                    binding.survivorDisk(), status.configuration().recoveries(), !isBound()));
+        }
     }
 
     /** Takes the status after a step. Cheap while nothing changes. */
@@ -121,10 +145,11 @@ public final class RecoveryGuard {
             learn();
             announce();
         }
-        if (isStarting && !isLeftBehind() && clock.nanoTime() >= nextAskNanos) {
+        // The requests of a bound member spread its proof, and the responses bring a reinstatement.
+        if ((isBound() || (isStarting && !isLeftBehind())) && clock.nanoTime() >= nextAskNanos) {
             deadlineNanos = Math.min(deadlineNanos, clock.nanoTime() + ELECTION_TIMEOUTS * timeoutNanos);
             nextAskNanos = clock.nanoTime() + timeoutNanos;
-            ask.accept(announcedDisk);
+            ask.accept(announced);
         }
         if (awaitsResponses && hasWaitedEnough()) {
             awaitsResponses = false;
@@ -155,6 +180,18 @@ public final class RecoveryGuard {
         Configuration members = status.configuration();
         responses.keySet().removeIf(id -> !members.contains(id));
         overruledBy.keySet().removeIf(id -> !members.contains(id));
+        recordedPeers().forEach(peer -> merge(new BindingProof(peer.incarnation(), bindsAt(peer), EntryId.ZERO)));
+        if (!isBound()) {
+            learnOverrulable(members);
+        }
+    }
+
+    private EntryId bindsAt(Member peer) {
+        PeerDisk disk = responses.getOrDefault(peer.id(), PeerDisk.UNKNOWN);
+        return isRecovered(peer) && !disk.isPending() ? disk.bindsAt() : EntryId.ZERO;
+    }
+
+    private void learnOverrulable(Configuration members) {
         known = known.filter(this::isOfThisLog).filter(own -> !own.isOverruled() || !isBack(own.survivorDisk()));
         // The record of a survivor that was removed stays only for the members that have missed the removal.
         if (known.filter(KnownRecovery::isOverruled)
@@ -163,7 +200,7 @@ public final class RecoveryGuard {
             return;
         }
         Optional<KnownRecovery> overruled = recordedPeers()
-                .filter(peer -> overruledBy.containsValue(peer.incarnation()) && !isBack(peer.incarnation()))
+                .filter(this::isOverruled)
                 .findFirst()
                 .map(peer -> new KnownRecovery(peer.incarnation(), members.recoveries(), true));
         Optional<KnownRecovery> proof = isLeftBehind()
@@ -179,6 +216,12 @@ public final class RecoveryGuard {
         } else if (proof.isPresent() && isStarting) {
             known = proof;
         }
+    }
+
+    /** A binding recovery that does not bind this member was outranked. */
+    private boolean isOverruled(Member survivor) {
+        return !bindsAt(survivor).equals(EntryId.ZERO)
+                || (overruledBy.containsValue(survivor.incarnation()) && !isBack(survivor.incarnation()));
     }
 
     private boolean isOfThisLog(KnownRecovery recovery) {
@@ -208,14 +251,19 @@ public final class RecoveryGuard {
         long disk = known.filter(KnownRecovery::isOverruled)
                 .map(KnownRecovery::survivorDisk)
                 .orElse(0L);
-        if (disk != announcedDisk) {
-            announcedDisk = disk;
-            ask.accept(disk);
+        RecoveryNotice notice = new RecoveryNotice(disk, binding);
+        if (!notice.equals(announced)) {
+            announced = notice;
+            ask.accept(notice);
         }
     }
 
     /** Returns whether a message may reach the replica now. If not, it is dropped, or released later. */
     boolean passes(Message message) {
+        if (isBound()) {
+            // A request for term 0 only asks for the headers, which have the proof.
+            return message instanceof Message.PreVoteRequest && message.term() == 0;
+        }
         if (!holdsElections() || !BootstrapGuard.isOfElection(message)) {
             return true;
         }
@@ -232,7 +280,16 @@ public final class RecoveryGuard {
         return awaitsResponses || isLeftBehind();
     }
 
-    /** Returns whether the proof of a recovery binds this member. */
+    boolean isBound() {
+        return binding.binds();
+    }
+
+    /** Returns the binding proof, which this member must keep through a restart. */
+    public BindingProof binding() {
+        return binding;
+    }
+
+    /** Returns whether a proof of either kind keeps this member from serving. */
     boolean isLeftBehind() {
         return known.isPresent() && !known.get().isOverruled();
     }

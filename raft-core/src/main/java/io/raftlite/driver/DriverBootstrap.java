@@ -19,6 +19,7 @@ import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.bootstrap.Reason;
 import io.raftlite.bootstrap.RecoveryGuard;
+import io.raftlite.bootstrap.RecoveryNotice;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -234,8 +235,8 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     }
 
     @Override
-    public void askMembers(long overruledDisk) {
-        probe.ifPresent(members -> members.askMembers(overruledDisk));
+    public void askMembers(RecoveryNotice notice) {
+        probe.ifPresent(members -> members.askMembers(notice));
     }
 
     @Override

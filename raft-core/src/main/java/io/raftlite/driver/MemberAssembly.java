@@ -8,6 +8,7 @@ import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.replica.Replica;
@@ -63,8 +64,9 @@ public final class MemberAssembly {
     private final MemberBootstrap bootstrap;
     private final FileChecks files;
     private final FileMonitor monitor;
-    private final OutdatedMark<Outdated> outdated;
-    private final OutdatedMark<KnownRecovery> recovery;
+    private final OutdatedMark<Optional<Outdated>> outdated;
+    private final OutdatedMark<Optional<KnownRecovery>> recovery;
+    private final OutdatedMark<BindingProof> binding;
     private final ProgramGuard guard;
 
     private volatile Optional<String> snapshotFailure = Optional.empty();
@@ -102,10 +104,12 @@ public final class MemberAssembly {
         this.outdated = new OutdatedMark<>(config.name(), storage.outdated(), storage::storeOutdated, threads.clock);
         this.recovery =
                 new OutdatedMark<>(config.name(), storage.knownRecovery(), storage::storeKnownRecovery, threads.clock);
+        this.binding =
+                new OutdatedMark<>(config.name(), storage.bindingProof(), storage::storeBindingProof, threads.clock);
         outdated.current().ifPresent(replica::markOutdated);
         outdated.follow(replica.outdated());
         MemberBootstrap.Settings settings = new MemberBootstrap.Settings(
-                config, parts.initial, storage.isWiped(), recovery.current(), parts.options.lines());
+                config, parts.initial, storage.isWiped(), recovery.current(), binding.current(), parts.options.lines());
         this.bootstrap = new MemberBootstrap(settings, parts.host, effectsOn(storage), replica, threads.clock);
         this.files = storage.checks();
         this.monitor = new FileMonitor(config.name(), files, loop, threads.clock);
@@ -188,6 +192,7 @@ public final class MemberAssembly {
         outdated.follow(replica.outdated());
         bootstrap.follow(status);
         recovery.follow(bootstrap.recovery().known());
+        binding.follow(bootstrap.recovery().binding());
         if (!replica.snapshotFailure().equals(snapshotFailure)) {
             snapshotFailure = replica.snapshotFailure();
         }

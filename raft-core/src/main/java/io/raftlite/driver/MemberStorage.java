@@ -6,6 +6,7 @@ import io.raftlite.NodeId;
 import io.raftlite.Outdated;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Replica;
@@ -90,6 +91,14 @@ public interface MemberStorage extends Closeable {
 
     /** For this library only: stores or deletes the record of a recovery that has left this data out, durably. */
     default void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {}
+
+    /** For this library only: returns what {@link #storeBindingProof} has stored last under the present cluster id. */
+    default BindingProof bindingProof() {
+        return BindingProof.NONE;
+    }
+
+    /** For this library only: stores the proof of a binding recovery durably. */
+    default void storeBindingProof(BindingProof proof) throws IOException {}
 
     /** For this library only: returns where the schema and the checksum of results are kept. Without them, no changed program is noticed. */
     default Optional<ProgramStore> programStore() {

@@ -3,7 +3,6 @@ package io.raftlite.driver;
 import io.raftlite.Clock;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,7 +10,7 @@ import org.slf4j.LoggerFactory;
 final class OutdatedMark<T> {
     /** Stores or deletes a proof durably. */
     interface Store<T> {
-        void storeOutdated(Optional<T> proof) throws IOException;
+        void storeOutdated(T proof) throws IOException;
     }
 
     private static final Logger logger = LoggerFactory.getLogger(MemberAssembly.class);
@@ -22,11 +21,11 @@ final class OutdatedMark<T> {
     private final Store<T> storage;
     private final Clock clock;
 
-    private volatile Optional<T> current;
+    private volatile T current;
     private boolean isStored = true;
     private long retryNanos;
 
-    OutdatedMark(String name, Optional<T> stored, Store<T> storage, Clock clock) {
+    OutdatedMark(String name, T stored, Store<T> storage, Clock clock) {
         this.name = name;
         this.storage = storage;
         this.clock = clock;
@@ -34,12 +33,12 @@ final class OutdatedMark<T> {
     }
 
     /** Returns the proof after the last step. Thread-safe. */
-    Optional<T> current() {
+    T current() {
         return current;
     }
 
     /** Takes the replica's proof after a step. A full disk must not halt the member, so a failed write is repeated. */
-    void follow(Optional<T> proof) {
+    void follow(T proof) {
         if (proof.equals(current) && (isStored || clock.nanoTime() < retryNanos)) {
             return;
         }

@@ -348,8 +348,11 @@ public final class Replica {
         });
     }
 
-    /** For this library only: keeps a copy that may be outdated from starting elections, and from serving reads. */
+    /** For this library only: keeps a copy that may be outdated from starting elections, and from serving reads. With both, it steps down. */
     public void holdBack(boolean elections, boolean reads) {
+        if (elections && reads && !(holdsElections && refusesReads)) {
+            unlessHalted(raft::stepDown);
+        }
         refusesReads = reads;
         if (holdsElections != elections) {
             holdsElections = elections;

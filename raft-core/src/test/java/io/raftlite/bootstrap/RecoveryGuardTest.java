@@ -23,13 +23,20 @@ class RecoveryGuardTest {
     private static final long DISK = 7;
     private static final PeerDisk RECOVERED = new PeerDisk(DISK, 1);
     private static final KnownRecovery PROOF = new KnownRecovery(DISK, 0, false);
+    private static final EntryId LAST = new EntryId(4, 1);
+    private static final PeerDisk CHECKED = new PeerDisk(DISK, 1, false, LAST);
+    private static final BindingProof BINDING = new BindingProof(DISK, LAST, EntryId.ZERO);
+    private static final BindingProof REINSTATED = BINDING.reinstated(new EntryId(5, 1));
+    private static final Message APPEND =
+            new Message.AppendRequest(new Envelope("c", C, A, 2, 1, 1), 1, LAST, List.of(), 0, 0);
     private static final Message PRE_VOTE =
             new Message.PreVoteRequest(new Envelope("c", C, A, 2, 1, 1), 2, new EntryId(5, 1));
 
     private final List<Message> released = new ArrayList<>();
     private Configuration members = members(DISK, 0);
     private long nanos;
-    private long announced;
+    private RecoveryNotice announced = RecoveryNotice.NONE;
+    private BindingProof storedProof = BindingProof.NONE;
     private RecoveryGuard guard = start(Optional.empty());
 
     private static Configuration members(long standbyDisk, long recoveries) {
@@ -70,10 +77,11 @@ class RecoveryGuardTest {
         RecoveryGuard started = new RecoveryGuard(
                 status(NodeId.NONE),
                 stored,
+                storedProof,
                 Duration.ofNanos(10),
                 () -> nanos,
                 released::add,
-                disk -> announced = disk);
+                notice -> announced = notice);
         started.askFirst();
         started.follow(status(NodeId.NONE));
         return started;
@@ -132,14 +140,14 @@ class RecoveryGuardTest {
         guard.follow(status(C));
 
         assertThat(guard.known()).contains(PROOF.overruled());
-        assertThat(announced).isEqualTo(DISK);
+        assertThat(announced.overruledDisk()).isEqualTo(DISK);
     }
 
     @Test
     void an_ended_drill_is_still_announced_but_does_not_excuse_the_next_recovery() {
         members = members(DISK + 1, 0);
         guard = start(Optional.of(PROOF.overruled()));
-        assertThat(announced).isEqualTo(DISK);
+        assertThat(announced.overruledDisk()).isEqualTo(DISK);
         guard.onOverruled(C, DISK);
 
         respond(S, new PeerDisk(DISK + 1, 1));
@@ -216,5 +224,78 @@ class RecoveryGuardTest {
         respond(S, PeerDisk.STARTING);
 
         assertThat(guard.passes(PRE_VOTE)).isFalse();
+    }
+
+    @Test
+    void neither_a_leader_nor_another_member_overrules_a_binding_proof() {
+        guard.follow(status(C));
+        guard.onOverruled(C, DISK);
+
+        guard.onDisk(S, CHECKED);
+        guard.follow(status(C));
+
+        assertThat(guard.passes(APPEND)).isFalse();
+        assertThat(guard.known()).contains(PROOF);
+        assertThat(announced).isEqualTo(new RecoveryNotice(0, BINDING));
+    }
+
+    @Test
+    void a_checked_recovery_binds_nobody_before_its_first_leader() {
+        guard.follow(status(C));
+
+        guard.onDisk(S, new PeerDisk(DISK, 1, true, LAST));
+
+        assertThat(guard.passes(APPEND)).isTrue();
+    }
+
+    @Test
+    void a_forwarded_proof_binds_a_member_that_does_not_know_the_survivor() {
+        members = members(DISK + 1, 0);
+        guard.follow(status(C));
+
+        guard.onProof(BINDING);
+
+        assertThat(guard.passes(APPEND)).isFalse();
+        assertThat(guard.known().orElseThrow().survivorIn(members)).contains("a member");
+    }
+
+    @Test
+    void a_reinstatement_outranks_the_proofs_of_all_survivors_and_of_late_members() {
+        respond(S, CHECKED);
+
+        guard.onProof(REINSTATED);
+        guard.onProof(BINDING);
+        respond(C, new PeerDisk(2, 1, false, new EntryId(5, 1)));
+
+        assertThat(guard.passes(PRE_VOTE)).isTrue();
+        assertThat(announced.overruledDisk()).isEqualTo(DISK);
+    }
+
+    @Test
+    void an_outranked_recovery_does_not_stop_a_member_that_starts() {
+        storedProof = REINSTATED;
+        guard = start(Optional.empty());
+
+        respond(S, CHECKED);
+
+        assertThat(guard.known()).contains(PROOF.overruled());
+    }
+
+    @Test
+    void a_recovery_of_the_same_disk_after_a_reinstatement_binds() {
+        storedProof = REINSTATED;
+        guard = start(Optional.of(PROOF.overruled()));
+
+        respond(S, new PeerDisk(DISK, 1, false, new EntryId(6, 2)));
+
+        assertThat(guard.passes(APPEND)).isFalse();
+    }
+
+    @Test
+    void a_stored_proof_binds_unless_the_previous_release_has_reinstated_the_member() {
+        storedProof = BINDING;
+
+        assertThat(start(Optional.of(PROOF)).passes(APPEND)).isFalse();
+        assertThat(start(Optional.of(PROOF.overruled())).passes(APPEND)).isTrue();
     }
 }

@@ -215,6 +215,8 @@ final class ImportRulesTest {
                     BOOTSTRAP + ".Evidence",
                     BOOTSTRAP + ".Evidence$Kind",
                     BOOTSTRAP + ".PeerDisk",
+                    BOOTSTRAP + ".BindingProof",
+                    BOOTSTRAP + ".RecoveryNotice",
                     "java.io",
                     "java.lang.ref",
                     "java.net.URI",

@@ -162,6 +162,11 @@ class RecoverTest {
                 .toList();
     }
 
+    private static String held(String nodes) {
+        return "recovery-held: the old cluster was found running at " + nodes
+                + "; no restart lifts this hold, only a repeated recover";
+    }
+
     private void awaitCondition(String node, String group, String condition) {
         await().atMost(WAIT)
                 .untilAsserted(() -> assertThat(conditions(node, group)).contains(condition));
@@ -300,7 +305,7 @@ class RecoverTest {
         hosts.put("C", RaftGroups.builder(survivor).stores().start());
 
         assertThat(member("C", "orders").status().configuration().recoveries()).isZero();
-        assertThat(conditions("C", "orders")).contains("recovery-held: A and B respond with data");
+        assertThat(conditions("C", "orders")).contains(held("A and B"));
         assertThat(recover().restart()).containsExactly("C");
         restart("C");
         awaitNoCopy("C", "orders");
@@ -459,7 +464,7 @@ class RecoverTest {
 
     @Test
     @Tag("long")
-    void the_second_log_of_a_wiped_founder_holds_a_plan_back_until_it_is_stopped() throws Exception {
+    void the_second_log_of_a_wiped_founder_holds_a_plan_back_until_recover_is_repeated() throws Exception {
         found("A");
         NodeConfig founder = plain.get("A").config();
         write("", "kept");
@@ -473,11 +478,18 @@ class RecoverTest {
         catchUp("A", "");
         stop("B");
         plain.put("B", RaftNode.start(joining("B", "A")));
-        assertThat(conditions("B", "")).contains("recovery-held: A responds with data");
+        assertThat(conditions("B", "")).contains(held("A"));
         assertThat(admin().examine().findings())
                 .anyMatch(finding -> finding.what().contains("is back"));
 
         stop("A,B");
+        plain.put("B", RaftNode.start(joining("B", "A")));
+        assertThat(conditions("B", "")).contains(held("A"));
+        assertThat(admin().examine().findings())
+                .anyMatch(finding -> finding.adviceForShell().contains("raft-client recover --lost A"));
+
+        assertThat(recover("A").restart()).containsExactly("B");
+        stop("B");
         plain.put("B", RaftNode.start(joining("B", "A")));
         catchUp("B", "");
     }
@@ -559,27 +571,29 @@ class RecoverTest {
     @ParameterizedTest
     @CsvSource({"false, JSON", "true, STREAM"})
     @Tag("long")
-    void a_drill_stops_nobody_after_a_full_restart_with_a_member_that_has_missed_it(boolean groups, Wire wire)
-            throws Exception {
+    void a_serving_majority_stops_when_a_member_forwards_the_proof(boolean groups, Wire wire) throws Exception {
         String group = foundWithKey("A,B,C,D,E", groups, wire);
-        stop("B,E");
-        write(group, "production");
+        stop("A,B,C,D,E");
         OfflineRecovery.recoverAlone("B", directory.resolve("B"));
         start("B");
-        for (String id : List.of("A", "C", "D")) {
-            await().atMost(WAIT).untilAsserted(() -> {
-                // A quiescent leader calls a silent voter only once a minute.
-                catchUp(id, group);
-                assertThat(conditions(id, group)).contains(BESIDE);
-            });
-        }
-        stop("A,C,D");
-        catchUp("B", group);
+        write(group, "recovered");
         start("E");
         awaitCondition("E", group, LEFT_BEHIND);
+        stop("B,E");
+        start("A,C,D");
+        write(group, "split");
 
-        start("A,C");
+        start("E");
 
+        for (String id : List.of("A", "C", "D")) {
+            awaitCondition(id, group, LEFT_BEHIND);
+            awaitCondition(id, group, "no-leader: the node has no leader");
+        }
+        stop("A,E");
+        OfflineRecovery.reinstate(directory.resolve("A"));
+        start("A");
+        assertValue(group, "split");
+        start("B,E");
         awaitCondition("E", group, BESIDE);
         catchUp("E", group);
     }
@@ -845,7 +859,7 @@ class RecoverTest {
 
         start("B");
 
-        assertThat(conditions("B", "")).contains("recovery-held: A responds with data");
+        assertThat(conditions("B", "")).contains(held("A"));
         assertThat(plain.get("B").status().configuration().recoveries()).isZero();
     }
 

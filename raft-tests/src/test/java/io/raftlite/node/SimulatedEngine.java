@@ -17,6 +17,7 @@ import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.bootstrap.Reason;
+import io.raftlite.bootstrap.RecoveryNotice;
 import io.raftlite.common.SerialExecutor;
 import io.raftlite.common.Timer;
 import io.raftlite.driver.MemberAssembly;
@@ -358,8 +359,8 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
         }
 
         @Override
-        public void askMembers(long overruledDisk) {
-            transport.diskProbe().askMembers(overruledDisk);
+        public void askMembers(RecoveryNotice notice) {
+            transport.diskProbe().askMembers(notice);
         }
 
         @Override

@@ -64,6 +64,10 @@ final class RecoverCommand extends Subcommand {
                             ? "no further failure; raft-client doctor says how to add nodes."
                             : DisplayText.count(plan.tolerates(), "further failure") + "."));
         }
+        if (plan.groups().stream().anyMatch(group -> group.outcome() == Outcome.RECOVERED)) {
+            lines.add(
+                    "This is no drill: lost nodes that still run stop serving once they reach a survivor. For a drill, see raft-node recover --drill.");
+        }
         if (!root().skipsConfirmation()) {
             lines.add("Nothing was changed. If the lost nodes are lost for good, repeat this with --yes.");
         } else if (!plan.staged()) {

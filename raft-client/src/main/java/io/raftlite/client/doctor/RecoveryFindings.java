@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** Says what to do about the plan of a recovery that survivors have stored, and not applied, and about the nodes that one has left out. */
 final class RecoveryFindings {
     static final String CHOOSE_SIDE =
-            "after a drill or a mistake, stop the recovered nodes, start them with --join and a new --data"
+            "after a mistake, stop the recovered nodes, start them with --join and a new --data"
                     + " directory, and run raft-client members repair for each; else stop the old nodes at once, and keep their directories";
 
     private RecoveryFindings() {}
@@ -25,6 +25,14 @@ final class RecoveryFindings {
      * @param examined those of the side that is taken for the cluster
      */
     static Optional<Finding> ofTwoSides(List<StatusReport> asked, List<StatusReport> examined) {
+        List<StatusReport> held =
+                asked.stream().filter(RecoveryFindings::isHeld).toList();
+        if (!held.isEmpty()) {
+            return Optional.of(new Finding(
+                    true,
+                    "the recovery of " + names(held) + " is held back" + reason(held),
+                    CHOOSE_SIDE + "; then repeat recover, and restart " + names(held)));
+        }
         List<StatusReport> serving = with(ConditionCode.RECOVERED_BESIDE, asked);
         if (!examined.containsAll(serving)) {
             List<StatusReport> recovered =
@@ -45,6 +53,12 @@ final class RecoveryFindings {
                 "start the recovered nodes, or give their addresses; only if the recovery was a mistake, stop "
                         + left.get(0).ofNode().name()
                         + ", run raft-node reinstate with its --data, and start it again"));
+    }
+
+    /** Returns whether a node was recovered already, and serves nothing because of the old members. It is not the cluster then. */
+    static boolean isHeld(StatusReport node) {
+        return !node.response().awaitsRestart()
+                && !with(ConditionCode.RECOVERY_HELD, List.of(node)).isEmpty();
     }
 
     private static List<StatusReport> with(ConditionCode code, List<StatusReport> reports) {
@@ -70,6 +84,14 @@ final class RecoveryFindings {
                 .filter(node -> lost.contains(node.id()))
                 .filter(node -> node.response().logId() != 0 && !continuing.contains(node.clusterId()))
                 .toList();
+        if (returned.isEmpty() && !with(ConditionCode.RECOVERY_HELD, waiting).isEmpty()) {
+            return Findings.of(
+                    true,
+                    "the recovery of " + names(waiting) + " is held back" + reason(waiting),
+                    Advice.of(
+                            "repeat it, and restart the nodes that it names: ",
+                            MemberAdvice.recover(List.copyOf(lost))));
+        }
         if (returned.isEmpty()) {
             return new Finding(
                     true,

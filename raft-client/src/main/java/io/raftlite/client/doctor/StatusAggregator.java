@@ -50,7 +50,10 @@ public final class StatusAggregator {
         Map<String, Integer> counts = new LinkedHashMap<>();
         all.stream()
                 .filter(StatusReport::isReachable)
-                .forEach(report -> counts.merge(report.clusterId(), report.isOutdated() ? 0 : 1, Integer::sum));
+                .forEach(report -> counts.merge(
+                        report.clusterId(),
+                        report.isOutdated() || RecoveryFindings.isHeld(report) ? 0 : 1,
+                        Integer::sum));
         String largest = counts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
@@ -117,6 +120,7 @@ public final class StatusAggregator {
     /** Returns whether a node has the data of the cluster that {@code other} belonged to before it was recovered. */
     private static boolean isLeftBehind(StatusReport node, StatusReport other) {
         return node.recoveries() < other.recoveries()
+                && !RecoveryFindings.isHeld(other)
                 && node.members().stream().anyMatch(member -> member.id().equals(other.id()));
     }
 

@@ -48,6 +48,9 @@ public interface NodeReport {
     /** Returns what is wrong with this member, the worst first; reads the disk. */
     List<StatusResponse.Condition> conditions();
 
+    /** Returns whether this is one of several groups at its port, and its recovery is held back. */
+    boolean isHeldGroup();
+
     /** Returns the version of the group; empty if the state machine declares none. Cheap. */
     Optional<VersionInfo> versions();
 

@@ -46,6 +46,10 @@ public final class StatusHandlers {
     }
 
     CompletableFuture<ApiResponse> live(ApiRequest request) {
+        // The nodes of the old cluster forward requests to any member whose group is live.
+        if (node.report().isHeldGroup()) {
+            return completedFuture(health(false, "", "the recovery of this group is held back"));
+        }
         return completedFuture(health(!node.isStopping(), "the node is running", "the node is stopping"));
     }
 

@@ -7,6 +7,7 @@ import io.raftlite.node.recovery.Copy;
 import io.raftlite.node.recovery.GroupDecision;
 import io.raftlite.node.recovery.GroupDecision.Outcome;
 import io.raftlite.node.recovery.GroupOrder;
+import io.raftlite.node.recovery.HoldFile;
 import io.raftlite.node.recovery.RecoveryPlanner;
 import io.raftlite.node.recovery.StagedPlan;
 import io.raftlite.node.recovery.SurvivorReport;
@@ -39,13 +40,15 @@ final class GroupsRecovery {
     private final SortedSet<String> survivors = new TreeSet<>();
     private final SortedSet<String> lost = new TreeSet<>();
     private final boolean isConfirmed;
+    private final boolean isDrill;
     private final PrintWriter out;
 
-    GroupsRecovery(Path directory, Set<NodeId> survivors, Set<NodeId> lost, boolean isConfirmed, PrintWriter out) {
-        this.directory = directory;
+    GroupsRecovery(RecoverCommand.Request request, Set<NodeId> survivors, Set<NodeId> lost, PrintWriter out) {
+        this.directory = request.directory();
         survivors.forEach(id -> this.survivors.add(Copy.nodeOf(id)));
         lost.forEach(id -> this.lost.add(Copy.nodeOf(id)));
-        this.isConfirmed = isConfirmed;
+        this.isConfirmed = request.isConfirmed();
+        this.isDrill = request.isDrill();
         this.out = out;
     }
 
@@ -66,21 +69,39 @@ final class GroupsRecovery {
             }
         }
 
-        if (orders.isEmpty()) {
-            out.println("Nothing was changed: there is no group to recover here.");
-        } else if (isConfirmed) {
-            apply(groups, orders, failed);
-            out.println(
-                    "Done. Start all remaining nodes with their usual flags: a recovered group waits until they confirm its members."
-                            + " Never start the lost nodes again with their old data.");
-        } else {
-            out.println(
-                    "Nothing was changed. First check that every lost node is lost for good; then add --yes to make the change.");
+        List<Path> held = copies.keySet().stream()
+                .map(group -> GroupsDirectory.of(directory, group))
+                .filter(HoldFile::existsIn)
+                .toList();
+        if (isConfirmed) {
+            if (!orders.isEmpty()) {
+                apply(groups, orders, failed);
+            }
+            for (Path copy : held) {
+                HoldFile.lift(copy);
+            }
         }
+        out.println(summary(!orders.isEmpty(), !held.isEmpty()));
         if (!failed.isEmpty()) {
             out.println("These groups cannot be recovered here: " + String.join(", ", failed));
         }
         return failed.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private String summary(boolean hasOrders, boolean wasHeld) {
+        if (isDrill) {
+            return isConfirmed ? RecoverCommand.DRILL : RecoverCommand.UNMARKED;
+        }
+        if (hasOrders) {
+            return isConfirmed
+                    ? "Done. Start all remaining nodes with their usual flags: a recovered group waits until they confirm its members."
+                            + " Never start the lost nodes again with their old data."
+                    : "Nothing was changed. First check that every lost node is lost for good; then add --yes to make the change.";
+        }
+        if (wasHeld) {
+            return isConfirmed ? RecoverCommand.LIFTED : RecoverCommand.HELD;
+        }
+        return "Nothing was changed: there is no group to recover here.";
     }
 
     private void printFailure(String group, String reason) {

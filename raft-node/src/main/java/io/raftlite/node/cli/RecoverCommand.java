@@ -3,9 +3,13 @@ package io.raftlite.node.cli;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.http.Addresses;
+import io.raftlite.node.recovery.Drill;
+import io.raftlite.node.recovery.HoldFile;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DirectoryRecovery;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.OfflineGroups;
@@ -32,6 +36,21 @@ import picocli.CommandLine.Model.CommandSpec;
  * permanently. Data that only the lost members had is gone.
  */
 final class RecoverCommand {
+    private static final String WARNING =
+            "Warning: this is no drill. If the old cluster still runs out of this node's reach, it stops serving once it reaches"
+                    + " this node, until raft-node reinstate. For a drill, add --drill.";
+
+    static final String HELD =
+            "The recovery is held back, because the old cluster was found running. If that is lost for good, add --yes to lift the hold.";
+    static final String LIFTED =
+            "Done: the hold is lifted. Start the node with its usual flags; it asks the old members again.";
+    static final String UNMARKED = "Nothing was changed; add --yes to mark this copy.";
+    static final String DRILL =
+            "Done: this copy is a drill for good. Start it at an address that no member has; it connects to no other node.";
+
+    /** The options of one run. */
+    record Request(Path directory, boolean isConfirmed, boolean isDrill) {}
+
     private RecoverCommand() {}
 
     static CommandSpec spec() {
@@ -49,6 +68,10 @@ final class RecoverCommand {
                 "A,B",
                 "the remaining members, this node included: their ids, URLs, or names of their directories"));
         spec.addOption(CommandSpecs.required("--data", Path.class, "DIR", "the data directory of a stopped node"));
+        spec.addOption(
+                CommandSpecs.flag(
+                        "--drill",
+                        "mark this copy of one node for good: it runs alone, at another address, and never touches the old cluster"));
         spec.addOption(CommandSpecs.flag("--yes", "make the change; without it, only show the plan"));
         return spec;
     }
@@ -57,34 +80,84 @@ final class RecoverCommand {
         Path directory = parsed.matchedOptionValue("--data", Path.of(""));
         String members = parsed.matchedOptionValue("--members", "");
         LogSetup.apply("error", "text");
-        String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        if (parsed.hasMatchedOption("--yes")) {
+        Request request = new Request(
+                directory,
+                parsed.hasMatchedOption("--yes"),
+                parsed.hasMatchedOption("--drill") || Drill.isMarked(directory));
+        if (request.isDrill) {
+            requireOneNode(directory, members);
+        }
+        if (request.isConfirmed) {
             syncIdentities(directory);
         }
         if (GroupsDirectory.isOfGroups(directory)) {
             try (OfflineGroups groups = OfflineGroups.open(directory)) {
                 Map<NodeId, Member> known = knownNodes(groups);
                 Set<NodeId> remaining = remainingNodes(members, directory, known);
-                known.keySet().removeAll(remaining);
-                out.println("remaining nodes " + remaining + ", lost nodes " + known.keySet());
-                return new GroupsRecovery(directory, remaining, known.keySet(), parsed.hasMatchedOption("--yes"), out)
-                        .run(groups);
+                Set<NodeId> lost = new TreeSet<>(known.keySet());
+                lost.removeAll(remaining);
+                out.println("remaining nodes " + remaining + ", lost nodes " + lost);
+                markOrWarn(request, known.values(), out);
+                return new GroupsRecovery(request, remaining, lost, out).run(groups);
             }
         }
         try (OfflineData data = OfflineData.open(directory)) {
-            List<Member> known =
-                    data.configuration().orElse(Configuration.EMPTY).members();
-            RecoveryPlan plan = data.plan(members(members, directory, known), time);
-            printPlan(data, plan, out);
-            if (!parsed.hasMatchedOption("--yes")) {
-                out.println("Nothing was changed. The cluster keeps the most complete log of its remaining members; add"
-                        + " --yes to make the change.");
-                return CommandLine.ExitCode.OK;
-            }
-            data.carryOut(plan);
-            out.println(
-                    "Done: the cluster is " + plan.newCluster() + " from now on. Start the node with its usual flags.");
+            out.println(recover(request, data, members, out));
             return CommandLine.ExitCode.OK;
+        }
+    }
+
+    /** Recovers a node without groups, and returns the last line to print. */
+    private static String recover(Request request, OfflineData data, String members, PrintWriter out)
+            throws IOException {
+        Configuration known = data.configuration().orElse(Configuration.EMPTY);
+        List<NodeId> remaining = members(members, request.directory, known.members());
+        boolean isRepeated = data.state().isPresent()
+                && DirectoryRecovery.isPending(data)
+                && Set.copyOf(remaining).equals(Set.copyOf(known.voters()));
+        if (isRepeated && (request.isDrill || HoldFile.existsIn(request.directory))) {
+            markOrWarn(request, known.members(), out);
+            if (!request.isConfirmed) {
+                return request.isDrill ? UNMARKED : HELD;
+            }
+            HoldFile.lift(request.directory);
+            return request.isDrill ? DRILL : LIFTED;
+        }
+        RecoveryPlan plan = data.plan(
+                remaining, Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+        printPlan(data, plan, request, out);
+        markOrWarn(request, known.members(), out);
+        if (!request.isConfirmed) {
+            return "Nothing was changed. The cluster keeps the most complete log of its remaining members; add --yes to make the change.";
+        }
+        data.carryOut(plan);
+        HoldFile.lift(request.directory);
+        return request.isDrill
+                ? DRILL
+                : "Done: the cluster is " + plan.newCluster() + " from now on. Start the node with its usual flags.";
+    }
+
+    private static void requireOneNode(Path directory, String members) {
+        if (members.contains(",")) {
+            throw new IllegalArgumentException(
+                    "a drill connects to no other node; name only the node of this copy in --members");
+        }
+        Path copy = directory.toAbsolutePath().normalize();
+        Path node = copy.resolve("../..").normalize();
+        if (GroupsDirectory.isOfGroups(node)
+                && GroupsDirectory.of(node, Catalog.NAME)
+                        .resolveSibling(String.valueOf(copy.getFileName()))
+                        .equals(copy)) {
+            throw new IllegalArgumentException("a drill is a whole node, not one group; give --data a copy of " + node);
+        }
+    }
+
+    /** The mark comes before any other change, so that an interrupted drill is no real recovery. */
+    private static void markOrWarn(Request request, Collection<Member> known, PrintWriter out) throws IOException {
+        if (!request.isDrill) {
+            out.println(WARNING);
+        } else if (request.isConfirmed) {
+            Drill.mark(request.directory, known);
         }
     }
 
@@ -184,11 +257,15 @@ final class RecoverCommand {
         }
     }
 
-    private static void printPlan(OfflineData data, RecoveryPlan plan, PrintWriter out) {
+    private static void printPlan(OfflineData data, RecoveryPlan plan, Request request, PrintWriter out) {
         out.println("node         " + data.birth().self());
         out.println("last entry   index " + plan.last().index() + ", term "
                 + plan.last().term() + ": later entries are lost, unless another remaining member has them");
         out.println("old cluster  " + plan.oldCluster());
+        if (request.isDrill) {
+            out.println("drill        without " + plan.leftBehind() + ", which may keep running");
+            return;
+        }
         out.println("new cluster  " + plan.newCluster() + ", recovery "
                 + plan.configuration().recoveries());
         out.println("members      " + plan.configuration().voters());

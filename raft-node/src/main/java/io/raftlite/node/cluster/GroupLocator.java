@@ -193,6 +193,11 @@ public final class GroupLocator {
     /** Returns the ports of all nodes that this one knows. The settings may name replaced ones, so the catalog overrules them. */
     private Set<String> nodes() {
         Set<String> ports = new TreeSet<>();
+        if (host.recovery().isDrill()) {
+            // Its settings and its catalog would lead its clients to production.
+            ports.add(host.config().advertise().toString());
+            return ports;
+        }
         Collection<RunningGroup> known = catalog.isPresent()
                 ? groups.find(Catalog.NAME).stream().toList()
                 : groups.all().values();
@@ -234,7 +239,9 @@ public final class GroupLocator {
         boolean isStale = catalog.filter(own -> own.isOutdated(group.name())
                         && own.isListed(own.catalog().state(), group.name()))
                 .isPresent();
-        return isStale ? nodes() : group.members().addresses().values();
+        return isStale || host.recovery().isDrill()
+                ? nodes()
+                : group.members().addresses().values();
     }
 
     private boolean hasOnlyCatalog() {

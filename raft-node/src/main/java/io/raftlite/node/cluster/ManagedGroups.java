@@ -155,7 +155,7 @@ public final class ManagedGroups implements LocalGroups {
                         config.name() + " [GROUP] the check of its removal",
                         () -> !catalog.group().isStopping() && removal.isDue(),
                         removal::check);
-        config.settings().backups().ifPresent(backups -> {
+        host.backupSettings().ifPresent(backups -> {
             BackupManifest manifest = new BackupManifest(config.name(), backups.directory());
             // A catalog that has not caught up would replace the manifest by an older one.
             var unusedManifest = host.checks()

@@ -135,7 +135,7 @@ public final class Engine implements ReplicaInternals {
                 host.loop(config.advertise()), shares::admits, this::publish, meters::delay, this::halted);
         this.fetcher = new SnapshotDownloader(
                 config.name(), puller, snapshots, host.diskBudget(), this::address, loop::call, this::commitIndex);
-        this.bootstrap = new EngineBootstrap(host, config, birth, directory.isPresent(), loop, transport);
+        this.bootstrap = new EngineBootstrap(host, config, birth, directory, loop, transport);
 
         RaftConfig core = coreConfig(storage.member());
         this.stallTimeout = core.stallTimeout();

@@ -4,19 +4,23 @@ import io.raftlite.Bootstrap;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.BootstrapGuard;
 import io.raftlite.bootstrap.Decision;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.bootstrap.LocalState.Origin;
 import io.raftlite.bootstrap.MemberBootstrap;
+import io.raftlite.bootstrap.OwnRecovery;
 import io.raftlite.bootstrap.PeerDisk;
 import io.raftlite.bootstrap.Reason;
+import io.raftlite.bootstrap.RecoveryNotice;
 import io.raftlite.common.ShellWord;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.protocol.BackupHeader;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,6 +52,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     private final EngineSettings config;
     private final Birth birth;
     private final boolean hasDirectory;
+    private final OwnRecovery ownRecovery;
     private final EventLoop loop;
     private final HttpTransport transport;
     private final AtomicBoolean isAsking = new AtomicBoolean();
@@ -65,13 +70,16 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
             EngineHost host,
             EngineSettings config,
             Birth birth,
-            boolean hasDirectory,
+            Optional<DataDirectory> directory,
             EventLoop loop,
             HttpTransport transport) {
         this.host = host;
         this.config = config;
         this.birth = birth;
-        this.hasDirectory = hasDirectory;
+        this.hasDirectory = directory.isPresent();
+        this.ownRecovery = directory
+                .map(data -> host.ownRecovery(config.group().name(), data))
+                .orElse(OwnRecovery.UNCHECKED);
         this.loop = loop;
         this.transport = transport;
         this.isPermitted = !needsPermit();
@@ -81,6 +89,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     void start(MemberBootstrap assembled) {
         member = assembled;
         transport.reportTo(this);
+        transport.ownRecovery(ownRecovery);
         config.restoredCluster().ifPresent(transport::startedFromBackup);
         // The name of a run-time group comes back after a delete, so only its id counts.
         if (!config.group().isRunTime()) {
@@ -157,7 +166,12 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
 
     @Override
     public void onDisk(NodeId peer, PeerDisk disk) {
-        loop.execute(() -> member().recovery().onDisk(peer, disk));
+        loop.execute(() -> member().onRecoveryEvidence(guard -> guard.onDisk(peer, disk)));
+    }
+
+    @Override
+    public void onProof(BindingProof proof) {
+        loop.execute(() -> member().onRecoveryEvidence(guard -> guard.onProof(proof)));
     }
 
     @Override
@@ -215,13 +229,18 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     }
 
     @Override
+    public boolean isHeld() {
+        return ownRecovery.isHeld();
+    }
+
+    @Override
     public boolean reportsDisks() {
         return true;
     }
 
     @Override
-    public void askMembers(long overruledDisk) {
-        transport.diskProbe().askMembers(overruledDisk);
+    public void askMembers(RecoveryNotice notice) {
+        transport.diskProbe().askMembers(notice);
     }
 
     @Override

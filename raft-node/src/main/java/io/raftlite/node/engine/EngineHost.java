@@ -1,6 +1,7 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.Bootstrap;
+import io.raftlite.bootstrap.OwnRecovery;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.node.members.PeerVersions;
@@ -72,4 +73,7 @@ public interface EngineHost {
 
     /** Returns whether a recovery requires that a group starts without elections. */
     boolean holdsElections(String group, DataDirectory data);
+
+    /** Returns what a group that is about to start may do about the recoveries of its directory. */
+    OwnRecovery ownRecovery(String group, DataDirectory data);
 }

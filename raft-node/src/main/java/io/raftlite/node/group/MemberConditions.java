@@ -118,7 +118,7 @@ public final class MemberConditions implements GroupChecks.Group {
         List<Condition> all = ofService();
         damageThatHalted().ifPresent(damage -> all.add(0, damage));
         addBootstrap(all, engine.bootstrap().decision());
-        host.recovery().applier().held(group).ifPresent(decision -> addBootstrap(all, decision));
+        add(all, RECOVERY_HELD, host.recovery().applier().held(group));
         if (all.stream().noneMatch(condition -> condition.is(DISK_FULL)) && lacksSpace()) {
             all.add(Condition.of(DISK_FULL, "its disk is full", false));
         }
@@ -179,7 +179,6 @@ public final class MemberConditions implements GroupChecks.Group {
                 switch (decision.reason()) {
                     case FOUNDER_MISSING -> FOUNDER_MISSING;
                     case RECOVERED_CLUSTER -> RECOVERED_ELSEWHERE;
-                    case LOST_NODE_HAS_LOG, LOST_NODE_STARTING -> RECOVERY_HELD;
                     default -> BOOTSTRAP_BLOCKED;
                 };
         all.add(Condition.of(kind, decision.describe(), false));

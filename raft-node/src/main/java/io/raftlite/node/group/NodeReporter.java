@@ -66,6 +66,11 @@ record NodeReporter(
     }
 
     @Override
+    public boolean isHeldGroup() {
+        return !host.isPlain() && engine.bootstrap().isHeld();
+    }
+
+    @Override
     public StatusResponse status() {
         Status raft = node.status();
         MembershipView members = new MembershipView(node);
@@ -103,7 +108,7 @@ record NodeReporter(
                 engine.runner().slowQueryMillis(),
                 slow(),
                 /* failingTask= */ detail(conditions, ConditionCode.TASK_FAILING),
-                /* makesBackups= */ config.settings().backups().isPresent(),
+                /* makesBackups= */ host.backupSettings().isPresent(),
                 /* failingBackup= */ detail(conditions, ConditionCode.BACKUP_FAILING),
                 store().map(StoreReport::status),
                 restorable.heapLimitBytes(),

@@ -2,6 +2,7 @@ package io.raftlite.node.host;
 
 import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.OwnRecovery;
 import io.raftlite.common.Libraries;
 import io.raftlite.common.Platform;
 import io.raftlite.common.SerialExecutor;
@@ -154,7 +155,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
         this.checks = new PeriodicChecks(background);
         this.groupChecks = new GroupChecks(name, checks);
         this.drain = new LeadershipDrain(config, diskBudget, security.peers(), checks);
-        this.recovery = new NodeRecovery(config, isPlain, staged, security.peers(), background);
+        this.recovery = new NodeRecovery(config, isPlain, staged, security.drill(), security.peers(), background);
         security.tokens()
                 .ifPresent(
                         tokens -> checks.add(name + " [STATE] the check of the tokens", () -> true, tokens::refresh));
@@ -349,6 +350,11 @@ public final class NodeHost implements EngineHost, AutoCloseable {
         return recovery.holdsElections(group, data);
     }
 
+    @Override
+    public OwnRecovery ownRecovery(String group, DataDirectory data) {
+        return recovery.ownRecovery(group, data);
+    }
+
     public NodeRecovery recovery() {
         return recovery;
     }
@@ -470,10 +476,14 @@ public final class NodeHost implements EngineHost, AutoCloseable {
         }
     }
 
+    /** Returns the settings of the scheduled backups. A drill makes none, because its settings may name the directory of production. */
+    public Optional<BackupSchedule.Settings> backupSettings() {
+        return config.settings().backups().filter(any -> !recovery.isDrill());
+    }
+
     /** Returns the schedule for the backups of a group, if this node makes any. */
     public Optional<BackupSchedule> backupSchedule(NodeConfig group) {
-        return config.settings()
-                .backups()
+        return backupSettings()
                 .map(all -> new BackupSchedule(
                         group.name(),
                         isPlain

@@ -12,6 +12,7 @@ import io.raftlite.node.config.StartFailures;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.RequestForwarder;
 import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.recovery.Drill;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.tls.PublicCas;
 import io.raftlite.tls.Tls;
@@ -44,6 +45,7 @@ public final class NodeSecurity implements AutoCloseable {
 
     private final NodeConfig config;
     private final Optional<Tls> tls;
+    private final Optional<Drill> drill;
     private final Optional<TokenFile> tokens;
     private final PeerApiClient peers;
     private final RequestForwarder forwarder;
@@ -53,6 +55,7 @@ public final class NodeSecurity implements AutoCloseable {
     private NodeSecurity(NodeConfig config, Optional<Tls> tls) throws NodeException {
         this.config = config;
         this.tls = tls;
+        this.drill = Drill.of(config);
         this.tokens = readTokens(config);
         // An election timeout has ten round trips, and a request on a new connection takes up to four.
         this.peers = new PeerApiClient(calls(), tokens, config.electionTimeout().dividedBy(2));
@@ -114,6 +117,14 @@ public final class NodeSecurity implements AutoCloseable {
 
     /** Returns the security settings for calls to and from other nodes. */
     public Security calls() {
+        return drill.map(own -> own.confine(encryption())).orElseGet(this::encryption);
+    }
+
+    Optional<Drill> drill() {
+        return drill;
+    }
+
+    private Security encryption() {
         if (tls.isEmpty()) {
             return Security.NONE;
         }

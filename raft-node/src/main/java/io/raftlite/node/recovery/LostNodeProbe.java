@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Gathers the evidence about the nodes that a plan gives up, right before it is applied. Hours may have passed since the plan was
@@ -31,7 +32,7 @@ final class LostNodeProbe {
     private static final long FRESH_NANOS = Duration.ofSeconds(20).toNanos();
 
     /**
-     * The copy that a plan is about to be applied to.
+     * The copy that a plan is about to be applied to, or that has had no leader since.
      *
      * @param listedIndex an index at which the catalog has listed the copy; 0 if none is known
      * @param lost the ids of the lost nodes of the plan
@@ -130,6 +131,36 @@ final class LostNodeProbe {
         return GroupPlanner.isAfter(listed, copy) || (isSameHistory && listed.index() > commitIndex);
     }
 
+    /**
+     * Returns the copies that could serve beside the recovery, by the last responses.
+     *
+     * @param recoveries a copy with fewer was left out by an earlier recovery
+     */
+    synchronized List<Copy> rivals(Target target, long recoveries) {
+        Map<String, Copy> rivals = new TreeMap<>();
+        responses.values().stream()
+                .flatMap(response -> response.report().stream())
+                .filter(report -> !report.isolated().contains(target.order.group()))
+                .flatMap(report -> copiesIn(report, target))
+                .filter(copy -> !copy.isPending() && !copy.cluster().equals(target.order.cluster()))
+                .filter(copy -> copy.configuration().recoveries() >= recoveries)
+                .forEach(copy -> rivals.put(copy.node(), copy));
+        return List.copyOf(rivals.values());
+    }
+
+    /** Asks the other survivors whether the recovery has had a leader. This copy may have voted, and missed the first entries. */
+    synchronized boolean hasHadLeader(Target target) {
+        Set<Node> survivors = target.copy.configuration().members().stream()
+                .filter(member -> !member.id().equals(target.copy.birth().self()))
+                .map(Node::of)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        ask(survivors);
+        return survivors.stream()
+                .flatMap(node -> report(node).stream())
+                .flatMap(report -> copiesIn(report, target))
+                .anyMatch(copy -> !copy.isPending() && copy.cluster().equals(target.order.cluster()));
+    }
+
     /** Makes the next round ask these nodes again. */
     synchronized void forget(List<NodeId> nodes) {
         responses.keySet().removeIf(node -> nodes.contains(NodeId.of(node.id())));
@@ -154,14 +185,18 @@ final class LostNodeProbe {
             // A deleted group has no other copy, so the catalog is the log that contradicts the plan.
             return Evidence.ofLog(false, false, false);
         }
-        return report.copies().stream()
-                .filter(copy -> isOf(target, copy.group(), copy.groupId()) && !copy.isEmpty())
-                .filter(copy ->
-                        copy.birth().clusterName().equals(target.copy.birth().clusterName()))
+        return copiesIn(report, target)
                 .filter(copy -> isLost || continuesWithout(order, copy, report))
                 .map(copy -> Evidence.ofLog(copy.cluster().equals(order.cluster()), false, false))
                 .findFirst()
                 .orElse(Evidence.EMPTY);
+    }
+
+    private static Stream<Copy> copiesIn(SurvivorReport report, Target target) {
+        return report.copies().stream()
+                .filter(copy -> isOf(target, copy.group(), copy.groupId()) && !copy.isEmpty())
+                .filter(copy ->
+                        copy.birth().clusterName().equals(target.copy.birth().clusterName()));
     }
 
     /** The plan has judged the copies of the survivors. One counts only if it still serves the old cluster, or follows another plan. */

@@ -1,11 +1,13 @@
 package io.raftlite.node.recovery;
 
+import io.raftlite.bootstrap.OwnRecovery;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.config.StartFailures;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DirectoryRecovery;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -33,6 +36,7 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
     private static final Logger logger = LoggerFactory.getLogger(NodeRecovery.class);
 
     private final NodeConfig config;
+    private final Optional<Drill> drill;
     private final SurvivorReporter reporter;
     private final PlanApplier applier;
     private final RecoveryFollowUp followUp;
@@ -45,7 +49,14 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
     private volatile StagedPlan plan;
     private volatile long stagedNanos = System.nanoTime();
 
-    public NodeRecovery(NodeConfig config, boolean isPlain, StagedPlan plan, PeerApiClient peers, Executor background) {
+    public NodeRecovery(
+            NodeConfig config,
+            boolean isPlain,
+            StagedPlan plan,
+            Optional<Drill> drill,
+            PeerApiClient peers,
+            Executor background) {
+        this.drill = drill;
         this.config = config;
         this.plan = plan;
         this.reporter = new SurvivorReporter(config, isPlain, groups);
@@ -60,6 +71,28 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
         } catch (IOException unreadable) {
             throw StartFailures.of(unreadable);
         }
+    }
+
+    /** See {@link PlanApplier#apply}. The directory is also closed after a failure. */
+    public Optional<Birth> prepare(NodeConfig group, DataDirectory data) throws IOException {
+        try {
+            return drill.isPresent() ? drill.get().separate(group, data) : applier.apply(group, data);
+        } catch (IOException failure) {
+            data.close();
+            throw failure;
+        }
+    }
+
+    /** Returns what {@link #prepare} has decided about a directory. */
+    public OwnRecovery ownRecovery(String group, DataDirectory data) {
+        if (isDrill()) {
+            return OwnRecovery.DRILL;
+        }
+        return applier.held(group).isPresent() ? OwnRecovery.HELD : DirectoryRecovery.proofOf(data);
+    }
+
+    public boolean isDrill() {
+        return drill.isPresent();
     }
 
     public PlanApplier applier() {
@@ -114,7 +147,9 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
         if (group == null) {
             return false;
         }
-        boolean isIsolated = isolated.contains(group.name());
+        // A restart alone changes nothing for a held copy that was recovered already.
+        boolean isIsolated =
+                isolated.contains(group.name()) && applier.held(group.name()).isEmpty();
         long incarnation = group.directory().map(DataDirectory::incarnation).orElse(0L);
         return staged.order(group.name())
                 .map(order -> order.needsRestart(
@@ -135,7 +170,11 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
     public synchronized void add(RecoverableGroup group) {
         groups.put(group.name(), group);
         isolated.remove(group.name());
-        plan.order(group.name()).ifPresent(order -> isolateIfRetired(group, order));
+        if (group.isHeld()) {
+            isolate(group);
+        } else {
+            plan.order(group.name()).ifPresent(order -> isolateIfRetired(group, order));
+        }
     }
 
     public void remove(RecoverableGroup group) {
@@ -146,10 +185,14 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
 
     private void isolateIfRetired(RecoverableGroup group, GroupOrder order) {
         if (order.retired().contains(group.birth().cluster())) {
-            group.engine().holdElections(true);
-            group.engine().transport().cutOff();
-            isolated.add(group.name());
+            isolate(group);
         }
+    }
+
+    private void isolate(RecoverableGroup group) {
+        group.engine().holdElections(true);
+        group.engine().transport().cutOff();
+        isolated.add(group.name());
     }
 
     @Override
@@ -178,7 +221,6 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
         StagedPlan merged = new StagedPlan(next.lost(), hasUndecided ? plan.unseen() : next.unseen(), orders);
         merged.write(config.data());
         plan = merged;
-        applier.planReplaced();
         stagedNanos = System.nanoTime();
         logger.warn(
                 "{} [MEMBER] has stored the plan of a recovery; restart it lost={} groups={}",
@@ -192,6 +234,9 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
             } else if (group != null) {
                 isolateIfRetired(group, order);
             }
+        }
+        for (GroupOrder order : next.orders()) {
+            applier.orderReplaced(order.group(), reporter.directory(order.group()));
         }
     }
 

@@ -1,14 +1,9 @@
 package io.raftlite.node.recovery;
 
 import io.raftlite.Configuration;
-import io.raftlite.NodeId;
+import io.raftlite.Member;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
-import io.raftlite.bootstrap.BootstrapRule;
-import io.raftlite.bootstrap.Decision;
-import io.raftlite.bootstrap.Evidence;
-import io.raftlite.bootstrap.LocalState;
-import io.raftlite.bootstrap.Reason;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.ListingFile;
@@ -19,21 +14,24 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DirectoryRecovery;
 import io.raftlite.node.threads.Lazy;
 import java.io.IOException;
-import java.io.InterruptedIOException;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the stored plan of a recovery to a directory, before its group starts. Thread-safe. */
+/** Applies the stored plan of a recovery to a directory, or holds its recovery back, before its group starts. Thread-safe. */
 public final class PlanApplier {
     private static final Logger logger = LoggerFactory.getLogger(PlanApplier.class);
 
@@ -42,10 +40,9 @@ public final class PlanApplier {
                     + " that are still lost, if any; to give it up, stop those nodes;"
                     + " start one that is down, or name it in --lost; then restart this one";
 
-    /** How long the start of a group waits for a lost node to open its copy. */
-    private static final Duration MAX_START = Duration.ofMinutes(1);
-
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final String ADVICE_IF_STORED =
+            "if those nodes are lost for good, stop them, repeat recover, and restart this one; else run raft-client doctor."
+                    + " For a drill, use raft-node recover --drill on a copy, at another address";
 
     /** The timeout of the question whether the cluster was recovered. Each first start asks it, so it is short. */
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(1);
@@ -61,12 +58,8 @@ public final class PlanApplier {
     /** The same for a disk that is marked as wiped. It may have been restarted to join, so a slow response must not be missed again. */
     private final Supplier<Map<String, String>> recoveredBySlowPeers = new Lazy<>(() -> askPeers(Survey.TIMEOUT));
 
-    private final LostNodeProbe lostNodes;
-
-    /** Until when lost nodes may be starting. The groups share that time. */
-    private final Supplier<Long> startingUntilNanos = new Lazy<>(() -> System.nanoTime() + MAX_START.toNanos());
-
-    private final Map<String, Decision> held = new ConcurrentHashMap<>();
+    private final RecoveryCheck check;
+    private final Map<String, RecoveryCheck.Hold> held = new ConcurrentHashMap<>();
 
     /** The members of the catalog, which starts before all other groups. */
     private volatile Configuration nodes = Configuration.EMPTY;
@@ -83,7 +76,7 @@ public final class PlanApplier {
         this.plan = plan;
         this.peers = peers;
         this.background = background;
-        this.lostNodes = new LostNodeProbe(asked -> Survey.ask(asked, Survey.TIMEOUT, peers, background));
+        this.check = new RecoveryCheck(peers, background);
     }
 
     /**
@@ -92,7 +85,7 @@ public final class PlanApplier {
      *
      * @return the new identity, if there is one; the directory is closed then
      */
-    public Optional<Birth> apply(NodeConfig group, DataDirectory data) throws IOException {
+    Optional<Birth> apply(NodeConfig group, DataDirectory data) throws IOException {
         held.remove(group.group().name());
         if (group.group().name().equals(Catalog.NAME)) {
             nodes = DirectoryRecovery.latest(data.log().recovered());
@@ -102,30 +95,7 @@ public final class PlanApplier {
         Optional<GroupOrder> order = staged.order(group.group().name());
         Optional<Configuration> forced = order.flatMap(own -> own.forcedOn(birth, data.incarnation()));
         if (forced.isPresent()) {
-            String name = group.group().name();
-            Copy own = Copy.ofDirectory(
-                    name,
-                    groupIds.apply(name),
-                    birth,
-                    data.incarnation(),
-                    data.log().recovered(),
-                    DirectoryRecovery.isPending(data));
-            long listedIndex =
-                    ListingFile.read(group.data()).map(ListingFile::index).orElse(0L);
-            LostNodeProbe.Target target = new LostNodeProbe.Target(order.get(), own, listedIndex, staged.lost());
-            // Lost nodes that have deleted or moved this group have no copy of it, but one of the catalog.
-            Decision decision = group.group().isRunTime() ? held.get(Catalog.NAME) : null;
-            if (decision == null) {
-                decision = awaitLostNodes(group, target, leftOut(own.configuration(), forced.get()));
-            }
-            if (decision.action() == Reason.Action.WAIT) {
-                held.put(group.group().name(), decision);
-                logger.warn(
-                        "{} [MEMBER] holds the recovery back, because {}; {} reason={}",
-                        group.name(),
-                        decision.describe(),
-                        ADVICE,
-                        decision.reason().code());
+            if (isHeld(group, data, order.get(), staged.lost())) {
                 return Optional.empty();
             }
             logger.info(
@@ -133,7 +103,11 @@ public final class PlanApplier {
                     group.name(),
                     order.get().cluster(),
                     forced.get());
-            return Optional.of(DirectoryRecovery.force(data, order.get().cluster(), forced.get()));
+            return Optional.of(
+                    DirectoryRecovery.force(data, order.get().cluster(), forced.get(), isAtRecordedAddress(data)));
+        }
+        if (order.filter(own -> own.retired().contains(birth.cluster())).isEmpty()) {
+            checkIfPending(group, data);
         }
         RecoveredState log = data.log().recovered();
         // The catalog decides about the members of its groups.
@@ -150,7 +124,6 @@ public final class PlanApplier {
             return Optional.empty();
         }
         if (log.lastIndex() > 0) {
-            data.close();
             throw new IOException("the other nodes have recovered the cluster, and " + group.data()
                     + " has only the state with which the old one began; give --data an empty directory, and this node"
                     + " joins them");
@@ -159,50 +132,104 @@ public final class PlanApplier {
         return Optional.of(DirectoryRecovery.join(data, joined.get()));
     }
 
-    /** Returns why the plan was not applied when a group started; empty if it was, or there was none. */
-    public Optional<Decision> held(String group) {
-        return Optional.ofNullable(held.get(group));
-    }
-
-    /** Called when another plan is stored, about which nothing is decided yet. */
-    void planReplaced() {
-        held.clear();
-    }
-
-    /** Asks the nodes that a plan leaves out, and again while one is starting: nodes that restart together open their groups in any order. */
-    private Decision awaitLostNodes(NodeConfig group, LostNodeProbe.Target target, List<SurvivorReport.Node> others)
-            throws InterruptedIOException {
-        for (boolean isFirst = true; ; isFirst = false) {
-            SortedMap<NodeId, Evidence> evidence = lostNodes.gather(target, others);
-            Decision decision = BootstrapRule.decide(LocalState.planned(List.copyOf(evidence.keySet())), evidence);
-            if (decision.reason() != Reason.LOST_NODE_STARTING || System.nanoTime() - startingUntilNanos.get() >= 0) {
-                return decision;
-            }
-            if (isFirst) {
-                logger.info("{} [MEMBER] waits with the recovery, because {}", group.name(), decision.describe());
-            }
-            pause();
-            lostNodes.forget(decision.nodes());
+    /** Checks a directory that was recovered, and has had no leader since. At another address, no old member or client finds it. */
+    private void checkIfPending(NodeConfig group, DataDirectory data) throws IOException {
+        Optional<Configuration> former = DirectoryRecovery.formerOfPending(data);
+        if (former.isEmpty() || !(isAtRecordedAddress(data) || storedHold(group).isPresent())) {
+            return;
+        }
+        Configuration forced = DirectoryRecovery.latest(data.log().recovered());
+        GroupOrder applied = new GroupOrder(
+                group.group().name(),
+                data.birth().cluster(),
+                new TreeSet<>(),
+                Optional.of(forced),
+                List.of(),
+                0,
+                List.of(),
+                group.group().isRunTime());
+        Set<String> lost = leftOut(former.get().members().stream(), forced).stream()
+                .map(SurvivorReport.Node::id)
+                .collect(Collectors.toSet());
+        if (!isHeld(group, data, applied, lost)) {
+            DirectoryRecovery.markBinding(data);
         }
     }
 
-    private static void pause() throws InterruptedIOException {
-        try {
-            Thread.sleep(PAUSE.toMillis());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the start was interrupted while it waited for the lost nodes");
+    private boolean isAtRecordedAddress(DataDirectory data) {
+        return DirectoryRecovery.latest(data.log().recovered())
+                .member(data.birth().self())
+                .filter(self -> Addresses.isSamePort(URI.create(self.address()), config.advertise()))
+                .isPresent();
+    }
+
+    private boolean isHeld(NodeConfig group, DataDirectory data, GroupOrder order, Set<String> lost)
+            throws IOException {
+        // Lost nodes that have deleted or moved a run-time group have no copy of it, but one of the catalog.
+        Optional<RecoveryCheck.Hold> hold = storedHold(group).or(() -> Optional.ofNullable(held.get(Catalog.NAME))
+                .filter(any -> group.group().isRunTime()));
+        if (hold.isEmpty()) {
+            hold = ask(group, data, order, lost);
         }
+        hold.ifPresent(found -> held.put(order.group(), found));
+        if (hold.isPresent() && (group.group().isCatalog() || !hold.get().equals(held.get(Catalog.NAME)))) {
+            logger.warn(
+                    "{} [MEMBER] holds the recovery back, because {}; {} reason={}",
+                    group.name(),
+                    hold.get().describe(),
+                    hold.get().isStored() ? ADVICE_IF_STORED : ADVICE,
+                    hold.get().code().code());
+        }
+        return hold.isPresent();
+    }
+
+    /** A stored hold of the catalog shows that the old cluster runs, so it holds all groups. */
+    private Optional<RecoveryCheck.Hold> storedHold(NodeConfig group) throws IOException {
+        return HoldFile.read(group.data())
+                .map(RecoveryCheck.Hold::stored)
+                .or(() -> Optional.ofNullable(held.get(Catalog.NAME)).filter(RecoveryCheck.Hold::isStored));
+    }
+
+    private Optional<RecoveryCheck.Hold> ask(NodeConfig group, DataDirectory data, GroupOrder order, Set<String> lost)
+            throws IOException {
+        Copy own = Copy.ofDirectory(
+                order.group(),
+                groupIds.apply(order.group()),
+                data.birth(),
+                data.incarnation(),
+                data.log().recovered(),
+                DirectoryRecovery.isPending(data));
+        long listedIndex =
+                ListingFile.read(group.data()).map(ListingFile::index).orElse(0L);
+        Configuration former = DirectoryRecovery.formerOfPending(data).orElse(own.configuration());
+        Stream<Member> members = Stream.concat(own.configuration().members().stream(), former.members().stream());
+        Optional<RecoveryCheck.Hold> hold = check.ask(
+                group.name(),
+                new LostNodeProbe.Target(order, own, listedIndex, lost),
+                former,
+                leftOut(members, order.forced().orElseThrow()));
+        if (hold.isPresent() && hold.get().isStored()) {
+            HoldFile.write(group.data(), hold.get().reason());
+        }
+        return hold;
+    }
+
+    /** Returns why a group's recovery was held back at its start; empty if it was not, or there was none. */
+    public Optional<String> held(String group) {
+        return Optional.ofNullable(held.get(group)).map(RecoveryCheck.Hold::describe);
+    }
+
+    /** Called when another order for a group is stored, about which nothing is decided yet. */
+    void orderReplaced(String group, Path directory) throws IOException {
+        HoldFile.lift(directory);
+        held.remove(group);
     }
 
     /** Returns the members of a copy and of the catalog, and the nodes in the settings, that a forced configuration lacks. */
-    private List<SurvivorReport.Node> leftOut(Configuration own, Configuration forced) {
+    private List<SurvivorReport.Node> leftOut(Stream<Member> own, Configuration forced) {
         List<String> continuing = forced.voters().stream().map(Copy::nodeOf).toList();
-        Stream<SurvivorReport.Node> members = Stream.concat(own.members().stream(), nodes.members().stream())
-                .map(member -> {
-                    String id = Copy.nodeOf(member.id());
-                    return new SurvivorReport.Node(id, id, Addresses.port(member.address()));
-                });
+        Stream<SurvivorReport.Node> members =
+                Stream.concat(own, nodes.members().stream()).map(SurvivorReport.Node::of);
         return Stream.concat(members, SurvivorReporter.configured(config))
                 .filter(node -> !continuing.contains(node.id()))
                 .distinct()

@@ -1,5 +1,6 @@
 package io.raftlite.node.recovery;
 
+import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
@@ -43,6 +44,11 @@ public record RecoverableGroup(
 
     Status status() {
         return engine.status();
+    }
+
+    /** Returns whether its recovery was held back at its start. */
+    boolean isHeld() {
+        return engine.bootstrap().isHeld();
     }
 
     /** Describes the copy, and fails if the group has stopped. */
@@ -105,6 +111,14 @@ public record RecoverableGroup(
         for (String former : directory.map(DirectoryRecovery::formerMembers).orElse(List.of())) {
             String id = Copy.nodeOf(NodeId.of(former));
             nodes.add(new SurvivorReport.Node(id, id, ""));
+        }
+        if (isHeld()) {
+            // A repeated recover must refuse while these respond.
+            directory
+                    .map(DirectoryRecovery::former)
+                    .orElse(Configuration.EMPTY)
+                    .members()
+                    .forEach(member -> nodes.add(SurvivorReport.Node.of(member)));
         }
         return nodes.stream();
     }

@@ -1,6 +1,8 @@
 package io.raftlite.node.recovery;
 
+import io.raftlite.Member;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.http.Addresses;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import java.util.TreeMap;
  * @param catalog the catalog, as far as the node has applied it
  * @param known the other nodes that it has heard of; one node may be listed with several addresses
  * @param staged the orders that it has yet to complete
- * @param isolated the groups that a plan has cut off from their peers until their next start
+ * @param isolated the groups that a plan or a hold has cut off from their peers until their next start
  */
 public record SurvivorReport(
         Node self,
@@ -33,7 +35,12 @@ public record SurvivorReport(
      *
      * @param port the node's address, without the path of a group; empty if it is not known
      */
-    public record Node(String id, String name, String port) {}
+    public record Node(String id, String name, String port) {
+        static Node of(Member member) {
+            String id = Copy.nodeOf(member.id());
+            return new Node(id, id, Addresses.port(member.address()));
+        }
+    }
 
     /** A copy whose log cannot be examined. */
     public record Unavailable(String group, String groupId, String reason) {}
@@ -51,12 +58,15 @@ public record SurvivorReport(
                 // Only the catalog gives a run-time group members. A fixed group with its name must not join it.
                 continue;
             }
-            if (copy.configuration().recoveries() > 0) {
+            // A pending recovery that is held or replaced takes no new members.
+            boolean isHeld = copy.isPending() && isolated.contains(copy.group());
+            if (copy.configuration().recoveries() > 0 && !isHeld) {
                 clusters.put(copy.birth().clusterName(), copy.cluster());
             }
             staged.stream()
                     .filter(order ->
                             order.group().equals(copy.group()) && order.forced().isPresent())
+                    .filter(order -> !(isHeld && order.cluster().equals(copy.cluster())))
                     .forEach(order -> clusters.put(copy.birth().clusterName(), order.cluster()));
         }
         return clusters;

@@ -118,7 +118,7 @@ final class SurvivorReporter {
         return new SurvivorReport.Unavailable(group, groupId(group), reason);
     }
 
-    private Path directory(String group) {
+    Path directory(String group) {
         return isPlain ? config.data() : GroupsDirectory.of(config.data(), group);
     }
 

@@ -3,6 +3,7 @@ package io.raftlite.http.admission;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.http.codec.MalformedException;
 import io.raftlite.http.codec.Refusal;
@@ -120,6 +121,23 @@ public final class AdmissionCheck {
                         evidence.onBar(headers.handshake());
                     }
                 });
+    }
+
+    /**
+     * Reports the binding proof in admitted headers, if it is new. Cluster ids repeat, so it counts only if one of the two nodes has
+     * recorded the disk of the other.
+     */
+    public void reportProof(WireHeaders headers) {
+        BindingProof own = self.notice().proof();
+        if (own.merge(headers.notice().proof()).equals(own)) {
+            return;
+        }
+        long recorded = boundIncarnation(headers);
+        if (headers.toIncarnation() == self.incarnation()
+                || (recorded != WireHeaders.UNBOUND
+                        && recorded == headers.envelope().incarnation())) {
+            evidence.onProof(headers.notice().proof());
+        }
     }
 
     public Optional<Refusal> refusal(WireHeaders headers) {

@@ -1,11 +1,14 @@
 package io.raftlite.http.admission;
 
+import io.raftlite.EntryId;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.Evidence;
+import io.raftlite.bootstrap.OwnRecovery;
 import io.raftlite.bootstrap.PeerDisk;
+import io.raftlite.bootstrap.RecoveryNotice;
 import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
@@ -40,7 +43,8 @@ public final class LocalHandshake {
     private volatile BiConsumer<NodeId, Refusal> onRefusal = (peer, refusal) -> {};
     private volatile Set<String> reportedCodes = Set.of();
     private volatile long recoveries;
-    private volatile long overruledDisk;
+    private volatile RecoveryNotice notice = RecoveryNotice.NONE;
+    private volatile OwnRecovery ownRecovery = OwnRecovery.UNCHECKED;
     private volatile boolean hasLeader;
     private volatile String clusterName = "";
     private final Set<NodeId> withoutBackup = ConcurrentHashMap.newKeySet();
@@ -186,7 +190,8 @@ public final class LocalHandshake {
         }
         boolean isRecovered = recoveries > 0;
         if (isRecovered || logId != 0 || (configuration > 0 && configuration != WireHeaders.ANY_CONFIGURATION)) {
-            Evidence.Kind kind = isRecovered ? Evidence.Kind.RECOVERED_LOG : Evidence.Kind.LOG;
+            Evidence.Kind kind =
+                    isRecovered && ownRecovery.givesProof() ? Evidence.Kind.RECOVERED_LOG : Evidence.Kind.LOG;
             return Optional.of(new Evidence(kind, isOfSameCluster, hasLeader, false, ""));
         }
         // Another node at a founder's address cannot respond for that founder.
@@ -198,23 +203,28 @@ public final class LocalHandshake {
 
     /**
      * Returns the proof of a recovery, for a sender of another cluster id that has recorded this disk. So a non-member learns only a
-     * count, and only if it has been a member.
+     * count and a position, and only if it has been a member.
      */
     PeerDisk recoveryFor(WireHeaders sender) {
         boolean isLeftOut = sender.toIncarnation() == incarnation
                 && !cluster.equals(sender.envelope().cluster());
-        return isLeftOut && recoveries > 0
-                ? new PeerDisk(incarnation, recoveries, configuration == 0)
+        EntryId bindsAt = ownRecovery.binding().getOrDefault(sender.envelope().cluster(), EntryId.ZERO);
+        return isLeftOut && recoveries > 0 && ownRecovery.givesProof()
+                ? new PeerDisk(incarnation, recoveries, configuration == 0, bindsAt)
                 : PeerDisk.UNKNOWN;
     }
 
-    /** See {@link WireHeaders#overruledDisk}. */
-    public long overruledDisk() {
-        return overruledDisk;
+    public void setOwnRecovery(OwnRecovery recovery) {
+        ownRecovery = recovery;
     }
 
-    public void setOverruledDisk(long survivorDisk) {
-        overruledDisk = survivorDisk;
+    /** See {@link WireHeaders#notice}. It stays the same object until it changes. */
+    public RecoveryNotice notice() {
+        return notice;
+    }
+
+    public void setNotice(RecoveryNotice next) {
+        notice = next;
     }
 
     /** Returns what a request shows of a sender of the same cluster name that has a log; else nothing. */
@@ -276,6 +286,6 @@ public final class LocalHandshake {
                 // A request may have waited while its configuration was replaced by another one of the same index.
                 sent.configurationIndex() == bindingConfiguration && sent.peerIncarnation() == toIncarnation,
                 logId == 0 ? OptionalLong.empty() : OptionalLong.of(recoveries),
-                overruledDisk);
+                notice);
     }
 }

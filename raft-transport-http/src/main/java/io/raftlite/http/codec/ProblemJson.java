@@ -2,6 +2,7 @@ package io.raftlite.http.codec;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.raftlite.EntryId;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.PeerDisk;
 import java.nio.ByteBuffer;
@@ -43,6 +44,11 @@ public final class ProblemJson {
             json.addProperty("recoveries", refusal.recovered().recoveries());
             json.addProperty("recoveryPending", refusal.recovered().isPending());
         }
+        EntryId bindsAt = refusal.recovered().bindsAt();
+        if (!bindsAt.equals(EntryId.ZERO)) {
+            json.addProperty("bindsAtIndex", bindsAt.index());
+            json.addProperty("bindsAtTerm", bindsAt.term());
+        }
         return ByteBuffer.wrap(json.toString().getBytes(StandardCharsets.UTF_8));
     }
 
@@ -74,7 +80,8 @@ public final class ProblemJson {
                 new PeerDisk(
                         fields.numberOrZero("recoveredDisk"),
                         fields.numberOrZero("recoveries"),
-                        fields.flagOrFalse("recoveryPending")));
+                        fields.flagOrFalse("recoveryPending"),
+                        new EntryId(fields.numberOrZero("bindsAtIndex"), fields.numberOrZero("bindsAtTerm"))));
     }
 
     private static Optional<Evidence> copy(JsonFields fields) throws MalformedException {

@@ -4,6 +4,8 @@ import io.raftlite.EntryId;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.BindingProof;
+import io.raftlite.bootstrap.RecoveryNotice;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasLeader whether the sender knows a leader; empty if not given, as before release 1.5
  * @param isCommitted whether the sender knows {@code configuration} as committed; false if not given, as before release 1.6
  * @param recoveries how often the sender's log was recovered from a lost majority; empty if not given, as before release 1.7
- * @param overruledDisk the incarnation of a member beside whose recovery the sender keeps serving; 0 if not given
+ * @param notice what the sender knows of the recoveries that have left it out
  */
 public record WireHeaders(
         Envelope envelope,
@@ -53,7 +55,7 @@ public record WireHeaders(
         Optional<Boolean> hasLeader,
         boolean isCommitted,
         OptionalLong recoveries,
-        long overruledDisk) {
+        RecoveryNotice notice) {
     static final String CLUSTER = "X-Raft-Cluster";
     static final String CLUSTER_NAME = "X-Raft-Cluster-Name";
     static final String FROM = "X-Raft-From";
@@ -79,6 +81,7 @@ public record WireHeaders(
     static final String COMMITTED = "X-Raft-Committed";
     static final String RECOVERIES = "X-Raft-Recoveries";
     static final String OVERRULED = "X-Raft-Overruled";
+    static final String LEFT_BEHIND = "X-Raft-Left-Behind";
     static final String FRAMES = "X-Raft-Frames";
 
     /** The headers that every message must have. */
@@ -123,7 +126,7 @@ public record WireHeaders(
                 Optional.empty(),
                 false,
                 OptionalLong.empty(),
-                0);
+                RecoveryNotice.NONE);
     }
 
     /** Returns whether the sender is a node of release 1.1 or earlier. A sender without a run id is no node. */
@@ -193,7 +196,17 @@ public record WireHeaders(
                 Optional.ofNullable(lookup.get(HAS_LEADER)).map("true"::equals),
                 "true".equals(lookup.get(COMMITTED)),
                 lookup.get(RECOVERIES) == null ? OptionalLong.empty() : OptionalLong.of(number(lookup, RECOVERIES, 0)),
-                number(lookup, OVERRULED, 0));
+                new RecoveryNotice(number(lookup, OVERRULED, 0), proof(lookup)));
+    }
+
+    private static BindingProof proof(Lookup lookup) throws MalformedException {
+        String value = lookup.get(LEFT_BEHIND);
+        try {
+            return value == null ? BindingProof.NONE : BindingProof.decode(value);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(
+                    "header " + LEFT_BEHIND + " must be five whole numbers with commas, not " + Quote.of(value));
+        }
     }
 
     /** Reads the headers of the response to {@code sent}, and refuses those that do not match it. */
@@ -300,8 +313,11 @@ public record WireHeaders(
             out.accept(COMMITTED, "true");
         }
         recoveries.ifPresent(count -> out.accept(RECOVERIES, Long.toString(count)));
-        if (overruledDisk != 0) {
-            out.accept(OVERRULED, Long.toString(overruledDisk));
+        if (notice.overruledDisk() != 0) {
+            out.accept(OVERRULED, Long.toString(notice.overruledDisk()));
+        }
+        if (!notice.proof().equals(BindingProof.NONE)) {
+            out.accept(LEFT_BEHIND, notice.proof().encode());
         }
         if (frames != 0) {
             out.accept(FRAMES, Long.toString(frames));

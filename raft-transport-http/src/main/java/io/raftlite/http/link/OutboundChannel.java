@@ -3,6 +3,7 @@ package io.raftlite.http.link;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.Message;
+import io.raftlite.bootstrap.RecoveryNotice;
 import io.raftlite.http.admission.AdmissionSchedule;
 import io.raftlite.http.admission.LocalHandshake;
 import io.raftlite.http.codec.Frame;
@@ -81,8 +82,8 @@ public final class OutboundChannel {
     /** The handshake in the headers that have opened the channel; the peer judges all its requests by it. */
     private Handshake announced = new Handshake(0, 0, 0, 0);
 
-    /** The {@link WireHeaders#overruledDisk} in those headers. */
-    private long announcedDisk;
+    /** The {@link WireHeaders#notice} in those headers. */
+    private RecoveryNotice announcedNotice = RecoveryNotice.NONE;
 
     private volatile @Nullable Receiver receiver;
 
@@ -139,7 +140,7 @@ public final class OutboundChannel {
         Handshake own = request.envelope().handshake().orElse(announced);
         boolean isElection = request instanceof Message.PreVoteRequest || request instanceof Message.VoteRequest;
         return own.logId() == announced.logId()
-                && !hasOldOverruledDisk()
+                && !hasOldNotice()
                 && (!isElection || own.peerIncarnation() == announced.peerIncarnation());
     }
 
@@ -151,12 +152,13 @@ public final class OutboundChannel {
         return self.hasCommittedOtherLog(announced.logId());
     }
 
-    private boolean hasOldOverruledDisk() {
-        return announcedDisk != self.overruledDisk();
+    @SuppressWarnings("ReferenceEquality") // This runs for each message.
+    private boolean hasOldNotice() {
+        return announcedNotice != self.notice();
     }
 
     private boolean needsNewHeaders() {
-        if (hasWork() && hasOldOverruledDisk()) {
+        if (hasWork() && hasOldNotice()) {
             return true;
         }
         return waiting.isEmpty() ? !calls.isEmpty() && namesDroppedLog() : !isAnnounced(waiting.first());
@@ -204,7 +206,7 @@ public final class OutboundChannel {
 
     /** Opens the channel, if it is not open with current headers, even without a message to send. */
     public void probe() {
-        change(() -> isProbing = state == State.IDLE || state == State.REFUSED || hasOldOverruledDisk());
+        change(() -> isProbing = state == State.IDLE || state == State.REFUSED || hasOldNotice());
     }
 
     public boolean isAccepted() {
@@ -239,7 +241,7 @@ public final class OutboundChannel {
             state = State.IDLE;
         }
         if (state == State.OPEN) {
-            isProbing = isProbing && hasOldOverruledDisk();
+            isProbing = isProbing && hasOldNotice();
             writeWaiting(buffer);
             schedule();
         } else if (hasWork()) {
@@ -250,7 +252,7 @@ public final class OutboundChannel {
             isProbing = false;
             WireHeaders headers = self.headers(nextHello(), destination.incarnation());
             announced = headers.handshake();
-            announcedDisk = headers.overruledDisk();
+            announcedNotice = headers.notice();
             HeaderLines lines = new HeaderLines()
                     .add(HeaderLines.GROUP, destination.group())
                     .add(headers);

@@ -100,6 +100,7 @@ public final class InboundChannels implements InboundLink.Group {
     @Override
     public InboundLink.Channel channel(InboundLink link, long number, WireHeaders headers) {
         // A quiescent leader opens a channel only to say this.
+        admission.reportProof(headers);
         peer(headers.envelope().from()).ifPresent(peer -> peer.reportOverruled(headers));
         return new InboundChannel(link, number, this, headers);
     }
@@ -119,6 +120,7 @@ public final class InboundChannels implements InboundLink.Group {
 
     /** Records a request of an admitted sender, and returns the consumer for its requests. */
     public Consumer<Message> onRequest(WireHeaders headers) {
+        admission.reportProof(headers);
         Peer peer = peers.get().get(headers.envelope().from());
         if (peer != null) {
             return peer.onRequest(headers);

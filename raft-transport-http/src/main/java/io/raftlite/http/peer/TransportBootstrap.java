@@ -6,6 +6,7 @@ import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.BootstrapGuard;
 import io.raftlite.bootstrap.Decision;
 import io.raftlite.bootstrap.Evidence;
@@ -162,6 +163,14 @@ public final class TransportBootstrap implements EvidenceListener, Consumer<Mess
         EvidenceListener listener = member;
         if (listener != null) {
             listener.onOverruled(peer, survivorDisk);
+        }
+    }
+
+    @Override
+    public void onProof(BindingProof proof) {
+        EvidenceListener listener = member;
+        if (listener != null) {
+            listener.onProof(proof);
         }
     }
 

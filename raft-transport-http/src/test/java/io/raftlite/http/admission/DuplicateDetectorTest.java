@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Envelope;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.RecoveryNotice;
 import io.raftlite.http.codec.WireHeaders;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -102,6 +103,6 @@ class DuplicateDetectorTest {
                 Optional.empty(),
                 false,
                 OptionalLong.empty(),
-                0);
+                RecoveryNotice.NONE);
     }
 }

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftlite.Envelope;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.RecoveryNotice;
 import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
 import io.raftlite.http.link.Failure;
@@ -138,6 +139,6 @@ class PeerHealthTest {
                 Optional.empty(),
                 false,
                 OptionalLong.empty(),
-                0);
+                RecoveryNotice.NONE);
     }
 }

@@ -3,6 +3,7 @@ package io.raftlite.node.storage;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.Outdated;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.common.ShellWord;
 import io.raftlite.replica.Replica;
@@ -54,10 +55,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Releases the directory. */
     private final Closeable release;
 
-    private final IdentityFile identity;
+    private volatile IdentityFile identity;
     private final boolean isNew;
     private volatile Optional<Outdated> outdated;
     private volatile Optional<KnownRecovery> knownRecovery;
+    private volatile BindingProof bindingProof;
     private final WriteAheadLog log;
     private final CompletableFuture<IOException> diskFailure;
 
@@ -66,8 +68,7 @@ public final class DataDirectory implements AutoCloseable {
             Closeable release,
             IdentityFile identity,
             boolean isNew,
-            Optional<Outdated> outdated,
-            Optional<KnownRecovery> knownRecovery,
+            OutdatedFile.Proofs proofs,
             WriteAheadLog log,
             CompletableFuture<IOException> diskFailure) {
         this.diskFailure = diskFailure;
@@ -75,8 +76,9 @@ public final class DataDirectory implements AutoCloseable {
         this.release = release;
         this.identity = identity;
         this.isNew = isNew;
-        this.outdated = outdated;
-        this.knownRecovery = knownRecovery;
+        this.outdated = proofs.outdated();
+        this.knownRecovery = proofs.recovery();
+        this.bindingProof = proofs.binding();
         this.log = log;
     }
 
@@ -124,13 +126,13 @@ public final class DataDirectory implements AutoCloseable {
             IdentityFile identity = isNew ? create(disk, birth, firstBytes) : read(disk);
             requireSame(birth, identity);
             requireNotCondemned(directory);
-            Optional<Outdated> outdated = isNew ? Optional.empty() : OutdatedFile.read(disk);
-            Optional<KnownRecovery> known = isNew ? Optional.empty() : OutdatedFile.readRecovery(disk);
+            OutdatedFile.Proofs proofs =
+                    isNew ? OutdatedFile.Proofs.NONE : OutdatedFile.readAll(disk, identity.cluster());
             if (group == null) {
                 GroupsDirectory.requireComplete(disk);
                 WriteAheadLog log = recover(disk, identity, name, tailBytes, segmentBytes, null);
                 var unused = diskFailure.thenAccept(log::halt);
-                return new DataDirectory(directory, lock::close, identity, isNew, outdated, known, log, diskFailure);
+                return new DataDirectory(directory, lock::close, identity, isNew, proofs, log, diskFailure);
             }
             WriteAheadLog log = group.open(
                     disk, identity.incarnation(), () -> recover(disk, identity, name, tailBytes, segmentBytes, group));
@@ -143,8 +145,7 @@ public final class DataDirectory implements AutoCloseable {
                     () -> group.end(disk, identity.incarnation()),
                     identity,
                     isNew,
-                    outdated,
-                    known,
+                    proofs,
                     log,
                     diskFailure);
         } catch (IOException failure) {
@@ -184,8 +185,8 @@ public final class DataDirectory implements AutoCloseable {
                     requireSame(birth, data.identity());
                     requireNotCondemned(directory);
                     data.requireUsable();
-                    var unused = OutdatedFile.read(new FileDisk(directory));
-                    var unusedRecovery = OutdatedFile.readRecovery(new FileDisk(directory));
+                    var unused = OutdatedFile.readAll(
+                            new FileDisk(directory), data.identity().cluster());
                     return Optional.of(data.birth());
                 }
             }
@@ -258,6 +259,15 @@ public final class DataDirectory implements AutoCloseable {
     void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {
         OutdatedFile.writeRecovery(new FileDisk(directory, diskFailure::complete), recovery);
         knownRecovery = recovery;
+    }
+
+    BindingProof bindingProof() {
+        return bindingProof;
+    }
+
+    void storeBindingProof(BindingProof proof) throws IOException {
+        OutdatedFile.writeBinding(new FileDisk(directory, diskFailure::complete), identity.cluster(), proof);
+        bindingProof = proof;
     }
 
     ProgramFiles programFiles() {
@@ -372,7 +382,9 @@ public final class DataDirectory implements AutoCloseable {
         // An operator may have deleted only the identity and the log.
         disk.delete(OutdatedFile.NAME);
         for (String name : disk.list()) {
-            if (name.equals(ProgramFiles.LAST_RUN) || name.equals(OutdatedFile.RECOVERY)) {
+            if (name.equals(ProgramFiles.LAST_RUN)
+                    || name.equals(OutdatedFile.RECOVERY)
+                    || name.equals(OutdatedFile.BINDING)) {
                 disk.delete(name);
             }
         }
@@ -513,6 +525,15 @@ public final class DataDirectory implements AutoCloseable {
     Birth replace(IdentityFile next) throws IOException {
         write(new FileDisk(directory, diskFailure::complete), next);
         return next.current();
+    }
+
+    /** See {@link DirectoryRecovery#markBinding}. The log does not depend on that, so it counts at once. */
+    void markBinding() throws IOException {
+        IdentityFile next = identity.asBinding();
+        if (!next.equals(identity)) {
+            var unused = replace(next);
+            identity = next;
+        }
     }
 
     /** Returns the random number that was chosen when this directory was created. */

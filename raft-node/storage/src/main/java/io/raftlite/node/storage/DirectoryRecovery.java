@@ -6,6 +6,7 @@ import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.bootstrap.OwnRecovery;
 import io.raftlite.version.SnapshotHead;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Changes a data directory for the recovery from a lost quorum. Each change is atomic. */
@@ -33,15 +35,51 @@ public final class DirectoryRecovery {
         data.carryOut(RecoveryPlan.forcing(data.identity(), data.state().orElseThrow(), cluster, forced, now()));
     }
 
-    /** Moves a directory whose log has not started to a new cluster, closes it, and returns the identity with which to open it again. */
-    public static Birth force(DataDirectory data, String cluster, Configuration forced) throws IOException {
+    /**
+     * Moves a directory whose log has not started to a new cluster, closes it, and returns the identity with which to open it again.
+     *
+     * @param binds see {@link #markBinding}
+     */
+    public static Birth force(DataDirectory data, String cluster, Configuration forced, boolean binds)
+            throws IOException {
         try (data) {
-            return data.replace(RecoveryPlan.forcing(data.identity(), data.log().recovered(), cluster, forced, now())
-                    .identity());
+            IdentityFile next = RecoveryPlan.forcing(data.identity(), data.log().recovered(), cluster, forced, now())
+                    .identity();
+            return data.replace(binds ? next.asBinding() : next);
         }
     }
 
-    /** Overrules the proof that a recovery has left a directory behind, and returns whether it had one. */
+    /** Records that the members which a pending recovery leaves out were asked, so that its proof binds them. */
+    public static void markBinding(DataDirectory data) throws IOException {
+        data.markBinding();
+    }
+
+    /** Returns the proof that a directory gives, unless it is held or a drill. */
+    public static OwnRecovery proofOf(DataDirectory data) {
+        return data.identity()
+                .recovery()
+                .map(recovery -> new OwnRecovery(false, true, recovery.binding()))
+                .orElse(OwnRecovery.UNCHECKED);
+    }
+
+    /** Returns the members before the last recovery; none without one, or if a release before 1.8 has made it. */
+    public static Configuration former(DataDirectory data) {
+        return data.identity().recovery().map(QuorumRecovery::former).orElse(Configuration.EMPTY);
+    }
+
+    /** Returns the {@link #former} members of a log that has not started, if it {@link #isPending}, and they are known. */
+    public static Optional<Configuration> formerOfPending(DataDirectory data) {
+        return formerOfPending(data.identity(), data.log().recovered());
+    }
+
+    static Optional<Configuration> formerOfPending(IdentityFile identity, RecoveredState state) {
+        return identity.recovery()
+                .map(QuorumRecovery::former)
+                .filter(former ->
+                        !former.members().isEmpty() && isPending(identity, last(state), configurationIndex(state)));
+    }
+
+    /** Outranks the proof that a recovery has left a directory behind, and returns whether it had one. */
     public static boolean reinstate(OfflineData data) throws IOException {
         return data.reinstate();
     }

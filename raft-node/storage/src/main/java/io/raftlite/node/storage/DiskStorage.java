@@ -5,6 +5,7 @@ import io.raftlite.EntryId;
 import io.raftlite.Outdated;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.common.BlockInput;
 import io.raftlite.common.BlockOutput;
@@ -114,6 +115,16 @@ public final class DiskStorage implements MemberStorage {
     @Override
     public void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {
         data.storeKnownRecovery(recovery);
+    }
+
+    @Override
+    public BindingProof bindingProof() {
+        return data.bindingProof();
+    }
+
+    @Override
+    public void storeBindingProof(BindingProof proof) throws IOException {
+        data.storeBindingProof(proof);
     }
 
     @Override

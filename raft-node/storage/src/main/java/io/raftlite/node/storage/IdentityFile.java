@@ -41,6 +41,11 @@ record IdentityFile(Birth birth, long incarnation, Optional<QuorumRecovery> reco
         return new Birth(birth.clusterName(), cluster(), birth.self(), birth.initial());
     }
 
+    /** See {@link QuorumRecovery#asBinding}. */
+    IdentityFile asBinding() {
+        return new IdentityFile(birth, incarnation, recovery.map(QuorumRecovery::asBinding));
+    }
+
     String encode() {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("format", recovery.isPresent() ? RECOVERED_FORMAT : FORMAT);

@@ -5,6 +5,7 @@ import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.replica.DurableState;
 import io.raftlite.version.SnapshotHead;
@@ -200,7 +201,7 @@ public final class OfflineData implements AutoCloseable {
 
     /** Returns a line for every recovery from a lost quorum, the oldest first. */
     public List<String> recoveries() {
-        return identity.recovery().map(QuorumRecovery::audit).orElse(List.of());
+        return identity.recovery().map(QuorumRecovery::history).orElse(List.of());
     }
 
     /** Returns the files of the log, in order. */
@@ -330,11 +331,16 @@ public final class OfflineData implements AutoCloseable {
     /** See {@link DirectoryRecovery#reinstate}. */
     boolean reinstate() throws IOException {
         Optional<KnownRecovery> proof = OutdatedFile.readRecovery(files).filter(known -> !known.isOverruled());
+        BindingProof binding = OutdatedFile.readBinding(files, identity.cluster());
         if (proof.isPresent()) {
             OutdatedFile.writeRecovery(files, proof.map(KnownRecovery::overruled));
-            OwnerOnlyFiles.keepOwner(directory);
         }
-        return proof.isPresent();
+        if (binding.binds()) {
+            EntryId last = state().map(DirectoryRecovery::last).orElse(EntryId.ZERO);
+            OutdatedFile.writeBinding(files, identity.cluster(), binding.reinstated(last));
+        }
+        OwnerOnlyFiles.keepOwner(directory);
+        return proof.isPresent() || binding.binds();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftlite.node.storage;
 
 import io.raftlite.EntryId;
 import io.raftlite.Outdated;
+import io.raftlite.bootstrap.BindingProof;
 import io.raftlite.bootstrap.KnownRecovery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,10 +11,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files with the proof that a directory is {@link Outdated}, and with its {@link KnownRecovery}. They are apart from identity and log, so earlier releases ignore them. */
+/** The files with the proof that a directory is {@link Outdated}, with its {@link KnownRecovery}, and with its {@link BindingProof}. They are apart from identity and log, so earlier releases ignore them. */
 final class OutdatedFile {
     static final String NAME = "outdated";
     static final String RECOVERY = "left-out";
+    static final String BINDING = "left-behind";
     static final String TEMPORARY = "outdated.tmp";
 
     private static final int MAX_BYTES = 256;
@@ -23,7 +25,18 @@ final class OutdatedFile {
     private static final Pattern RECOVERY_LINE =
             Pattern.compile("(survivor=(\\d{1,16}) recoveries=(\\d{1,16}) overruled=(true|false)) crc32c=(\\w+)\\s*");
 
+    private static final Pattern BINDING_LINE = Pattern.compile("(cluster=(\\S+) proof=([\\d,]+)) crc32c=(\\w+)\\s*");
+
+    /** The content of all three files. */
+    record Proofs(Optional<Outdated> outdated, Optional<KnownRecovery> recovery, BindingProof binding) {
+        static final Proofs NONE = new Proofs(Optional.empty(), Optional.empty(), BindingProof.NONE);
+    }
+
     private OutdatedFile() {}
+
+    static Proofs readAll(Disk disk, String cluster) throws IOException {
+        return new Proofs(read(disk), readRecovery(disk), readBinding(disk, cluster));
+    }
 
     static Optional<Outdated> read(Disk disk) throws IOException {
         return readLine(disk, NAME, LINE).map(line -> {
@@ -38,6 +51,14 @@ final class OutdatedFile {
                         Long.parseLong(line.group(2)),
                         Long.parseLong(line.group(3)),
                         Boolean.parseBoolean(line.group(4))));
+    }
+
+    /** A recovery of this directory changes its cluster id, and so voids the proof. */
+    static BindingProof readBinding(Disk disk, String cluster) throws IOException {
+        return readLine(disk, BINDING, BINDING_LINE)
+                .filter(line -> line.group(2).equals(cluster))
+                .map(line -> BindingProof.decode(line.group(3)))
+                .orElse(BindingProof.NONE);
     }
 
     private static Optional<Matcher> readLine(Disk disk, String name, Pattern pattern) throws IOException {
@@ -60,6 +81,10 @@ final class OutdatedFile {
 
     static void writeRecovery(Disk disk, Optional<KnownRecovery> recovery) throws IOException {
         writeLine(disk, RECOVERY, recovery.map(OutdatedFile::encode));
+    }
+
+    static void writeBinding(Disk disk, String cluster, BindingProof proof) throws IOException {
+        writeLine(disk, BINDING, Optional.of("cluster=" + cluster + " proof=" + proof.encode()));
     }
 
     /** Replaces or deletes a file atomically. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,10 +22,18 @@ import java.util.stream.Stream;
  * @param audit a line for each recovery, with the state before it
  * @param needsAllVotes whether the first election needs all survivors, and its winner jumps; false if a release before 1.3 has
  *     made the recovery, because its first leader has left no trace by which the survivors could tell that it is over
+ * @param former the last configuration that has had a leader, whose members the survivor asks; empty if a release before 1.8 has made the
+ *     recovery
  */
-record QuorumRecovery(String cluster, Configuration configuration, List<String> audit, boolean needsAllVotes) {
+record QuorumRecovery(
+        String cluster, Configuration configuration, List<String> audit, boolean needsAllVotes, Configuration former) {
     private static final Pattern LAST = Pattern.compile("last-index=(\\d+) last-term=(\\d+)");
 
+    /** Marks the line of a recovery until the survivor has asked the former members. */
+    static final String UNCHECKED = " proof=unchecked";
+
+    private static final String BINDING = " proof=binding";
+    private static final Pattern BINDING_LINE = Pattern.compile("cluster=(\\S+) " + LAST.pattern() + BINDING);
     private static final String ELECTION = "first-election";
     private static final String ALL = "all";
 
@@ -38,7 +47,7 @@ record QuorumRecovery(String cluster, Configuration configuration, List<String> 
     }
 
     QuorumRecovery(String cluster, Configuration configuration, List<String> audit) {
-        this(cluster, configuration, audit, true);
+        this(cluster, configuration, audit, true, Configuration.EMPTY);
     }
 
     void encode(Map<String, Object> values) {
@@ -57,6 +66,33 @@ record QuorumRecovery(String cluster, Configuration configuration, List<String> 
         for (int i = 0; i < audit.size(); i++) {
             values.put("recovery." + (i + 1), audit.get(i));
         }
+        encodeFormer(values);
+    }
+
+    private void encodeFormer(Map<String, Object> values) {
+        int number = 0;
+        for (Member member : former.members()) {
+            number++;
+            values.put("former-recoveries", former.recoveries());
+            values.put("former." + number, member.id().value());
+            values.put("former-address." + number, member.address());
+            values.put("former-votes." + number, former.isVoter(member.id()));
+        }
+    }
+
+    private static Configuration decodeFormer(Map<String, String> values) {
+        List<Member> members = new ArrayList<>();
+        for (int number = 1; values.containsKey("former." + number); number++) {
+            members.add(Member.of(
+                    NodeId.of(values.getOrDefault("former." + number, "")),
+                    values.getOrDefault("former-address." + number, ""),
+                    Boolean.parseBoolean(values.get("former-votes." + number))
+                            ? Member.Kind.VOTER
+                            : Member.Kind.LEARNER));
+        }
+        return members.isEmpty()
+                ? Configuration.EMPTY
+                : new Configuration(members, List.of(), Long.parseLong(values.getOrDefault("former-recoveries", "0")));
     }
 
     static Optional<QuorumRecovery> decode(Map<String, String> values) {
@@ -78,7 +114,11 @@ record QuorumRecovery(String cluster, Configuration configuration, List<String> 
         long recoveries = Long.parseLong(values.getOrDefault("recoveries", "0"));
         Configuration configuration = new Configuration(members, List.of(), recoveries);
         return Optional.of(new QuorumRecovery(
-                values.getOrDefault("recovered-cluster", ""), configuration, audit, ALL.equals(values.get(ELECTION))));
+                values.getOrDefault("recovered-cluster", ""),
+                configuration,
+                audit,
+                ALL.equals(values.get(ELECTION)),
+                decodeFormer(values)));
     }
 
     /**
@@ -102,7 +142,32 @@ record QuorumRecovery(String cluster, Configuration configuration, List<String> 
         List<String> lines = new ArrayList<>(audit);
         String line = lines.remove(lines.size() - 1);
         lines.add(LAST.matcher(line).replaceFirst("last-index=" + last.index() + " last-term=" + last.term()));
-        return new QuorumRecovery(cluster, configuration, lines, needsAllVotes);
+        return new QuorumRecovery(cluster, configuration, lines, needsAllVotes, former);
+    }
+
+    /** Returns this recovery after the former members were asked, and had neither a leader nor a quorum. */
+    QuorumRecovery asBinding() {
+        List<String> lines =
+                audit.stream().map(line -> line.replace(UNCHECKED, BINDING)).toList();
+        return new QuorumRecovery(cluster, configuration, lines, needsAllVotes, former);
+    }
+
+    /** Returns the lines in the form that programs parse, which has no state of the proof. */
+    List<String> history() {
+        return audit.stream()
+                .map(line -> line.replace(UNCHECKED, "").replace(BINDING, ""))
+                .toList();
+    }
+
+    /** Returns the last entry of each former cluster whose members the proof binds, by its id. */
+    Map<String, EntryId> binding() {
+        Map<String, EntryId> binding = new TreeMap<>();
+        audit.stream()
+                .map(BINDING_LINE::matcher)
+                .filter(Matcher::find)
+                .forEach(line -> binding.put(
+                        line.group(1), new EntryId(Long.parseLong(line.group(2)), Long.parseLong(line.group(3)))));
+        return binding;
     }
 
     /** Returns the ids of the members before each recovery. */

@@ -80,10 +80,16 @@ public final class RecoveryPlan {
         EntryId last = DirectoryRecovery.last(state);
         List<String> audit =
                 new ArrayList<>(identity.recovery().map(QuorumRecovery::audit).orElse(List.of()));
+        Optional<Configuration> pending = DirectoryRecovery.formerOfPending(identity, state);
+        if (pending.isEmpty()) {
+            // Nobody asks the members that an earlier recovery has left out any more.
+            audit.replaceAll(line -> line.replace(QuorumRecovery.UNCHECKED, ""));
+        }
         audit.add("time=" + time + " cluster=" + identity.cluster() + " last-index=" + last.index() + " last-term="
-                + last.term() + " members="
+                + last.term() + QuorumRecovery.UNCHECKED + " members="
                 + old.members().stream().map(member -> member.id().value()).collect(Collectors.joining(",")));
-        return new RecoveryPlan(identity, new QuorumRecovery(cluster, forced, audit), old, last);
+        return new RecoveryPlan(
+                identity, new QuorumRecovery(cluster, forced, audit, true, pending.orElse(old)), old, last);
     }
 
     /** A second run would increase the count, and so give another cluster id than on the nodes where it ran once. */
