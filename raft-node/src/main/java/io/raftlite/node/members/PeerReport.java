@@ -41,7 +41,7 @@ public record PeerReport(String member, boolean hasResponded, StatusResponse sta
         return hasResponded && !status.forwards();
     }
 
-    /** Returns whether it responds, and runs release 1.6, the only earlier one that may share a cluster with this one. */
+    /** Returns whether it responds, and runs release 1.6. */
     public boolean isRelease16() {
         return hasResponded && status.version().startsWith("1.6.");
     }
