@@ -61,6 +61,11 @@ final class ConfigurationHistory {
         return stack.get(stack.size() - 1);
     }
 
+    /** Returns the configuration at the base of the log, which is committed. */
+    At oldest() {
+        return stack.get(0);
+    }
+
     /** Returns the configuration in effect at {@code index}, which is not below the base. */
     At at(long index) {
         int position = stack.size() - 1;

@@ -66,7 +66,10 @@ final class OutdatedCopy {
         return lastLog.index() >= at.index() && lastLog.term() >= at.term();
     }
 
-    /** Takes the notice in a pre-vote response, which is {@link EntryId#ZERO} for a member. */
+    /**
+     * Takes the notice in a pre-vote response, which is {@link EntryId#ZERO} for a member. A notice that contradicts our configuration of the
+     * same index may be of another branch; {@link Voting} relies on it being ignored.
+     */
     void removedAt(EntryId at) {
         long latest = server.configurations().latest().index();
         boolean isOwnConfiguration =

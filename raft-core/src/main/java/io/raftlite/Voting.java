@@ -206,14 +206,33 @@ final class Voting {
         return server.role().challengesLeader(now) && server.configuration().isVoter(sender);
     }
 
-    /** Returns the proof that a sender was removed. One that this log has never had may be of the branch that has continued without it. */
+    /**
+     * Returns the proof that a sender was removed. One that this log has never had may be of the branch that has continued without it.
+     *
+     * <p>But a leader that has missed the commit of its own removal looks the same, once a snapshot here has replaced the configurations
+     * before that entry. So a sender that names the index of our oldest configuration gets that one as its proof, and never a later one:
+     *
+     * <pre>
+     *   index    7
+     *   B      {B C}   committed, and the oldest one here
+     *   A      {B C}   has removed itself, and takes the proof
+     *   D      {B D}   is of another branch; it ignores the proof, because its own entry 7 has it as a member
+     * </pre>
+     *
+     * <p>Without a fork the proof is true, because it names a committed configuration without the sender. In a fork it misleads only a
+     * sender that is being removed at that very index, or whose configuration has changed since its handshake. This branch gives its proof
+     * to every non-member with a lower index anyway, and a proof only withholds votes and service.
+     */
     private EntryId removedAt(Envelope request) {
         ConfigurationHistory configurations = server.configurations();
-        ConfigurationHistory.At committed = configurations.at(server.commitIndex());
         long known = request.handshake().map(Handshake::configurationIndex).orElse(0L);
-        if (committed.index() == 0
-                || committed.configuration().contains(request.from())
-                || !configurations.mayHaveHad(request.from(), known)) {
+        boolean mayHaveHad = configurations.mayHaveHad(request.from(), known);
+        if (!mayHaveHad && known != configurations.oldest().index()) {
+            return EntryId.ZERO;
+        }
+        ConfigurationHistory.At committed =
+                mayHaveHad ? configurations.at(server.commitIndex()) : configurations.oldest();
+        if (committed.index() == 0 || committed.configuration().contains(request.from())) {
             return EntryId.ZERO;
         }
         RaftLog log = server.log();
