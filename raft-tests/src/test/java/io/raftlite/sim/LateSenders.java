@@ -64,7 +64,12 @@ final class LateSenders {
                 .forEach(group -> changes.add(new Change(group, group.cluster, index, body)));
     }
 
-    /** A create or a move cannot name its target, so only the session of its sender keeps it from being applied again. */
+    /**
+     * A create or a move cannot name its target, so only the session of its sender keeps it from being applied again.
+     *
+     * <p>The command gets a new number, which no node gives to a retry. It stands for a request that arrives for the first time after
+     * its sender has restarted, and has used another session. A link drops such a call with its channel, but a {@code POST} is applied.
+     */
     private void repeatCommand() {
         OldCommandChecker old = checker.oldCommands();
         List<CatalogCommand> commands = old.commands().stream()
