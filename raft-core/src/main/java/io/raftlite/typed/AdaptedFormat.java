@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Encodes the type of an {@link Adapter} as its stored type. */
 @SuppressWarnings("unchecked") // Class.cast would refuse the boxed value of a primitive type.
-record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored) implements ValueFormat {
+record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored, Schema schema) implements ValueFormat {
     private record Captured(Object stored) {}
 
     private Object toStored(Object value) {
@@ -55,11 +55,6 @@ record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored) implements
     @Override
     public Object capture(Object value, ByteArrayCapture arrays) {
         return new Captured(stored.capture(toStored(value), arrays));
-    }
-
-    @Override
-    public Schema schema() {
-        return stored.schema();
     }
 
     @Override

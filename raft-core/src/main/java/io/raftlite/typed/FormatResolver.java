@@ -27,10 +27,14 @@ final class FormatResolver {
 
     private final EncodingPurpose purpose;
     private final Map<Class<?>, Adapter<?, ?>> adapters = new HashMap<>();
+    private final List<ProgramType> programTypes = new ArrayList<>();
     private Newest newest = new Newest(0, "");
 
     /** The highest {@link Since} in a type, and what has it. The version is 0 if there is none. */
     record Newest(int version, String name) {}
+
+    /** A record or an adapted class at one position in a type. Its format always returns the same instance of its schema. */
+    record ProgramType(Class<?> type, ValueFormat format) {}
 
     FormatResolver(EncodingPurpose purpose, List<Adapter<?, ?>> adapters) {
         this.purpose = purpose;
@@ -44,6 +48,11 @@ final class FormatResolver {
     /** Returns the highest {@link Since} of the types that were resolved. */
     Newest newest() {
         return newest;
+    }
+
+    /** Returns the records and adapted classes that were resolved, each after its parts. */
+    List<ProgramType> programTypes() {
+        return programTypes;
     }
 
     /** Returns the version that has added a record, a component or a constant. */
@@ -127,7 +136,10 @@ final class FormatResolver {
         Adapter<?, ?> adapter = adapters.get(type);
         if (adapter != null) {
             refuseSince(type);
-            return new AdaptedFormat<>(adapter, of(adapter.storedType()));
+            ValueFormat stored = of(adapter.storedType());
+            ValueFormat format = new AdaptedFormat<>(adapter, stored, stored.schema());
+            programTypes.add(new ProgramType(type, format));
+            return format;
         }
         if (type.isArray() && type.getComponentType().isPrimitive()) {
             return new ArrayFormat(type.getComponentType(), of(type.getComponentType()));
@@ -136,7 +148,9 @@ final class FormatResolver {
             return ofEnum(type);
         }
         if (type.isRecord()) {
-            return new RecordFormat(declared, this, prototype);
+            ValueFormat format = new RecordFormat(declared, this, prototype);
+            programTypes.add(new ProgramType(type, format));
+            return format;
         }
         if (type.isSealed() && type.isInterface()) {
             return new SealedInterfaceFormat(declared, this);

@@ -44,6 +44,7 @@ final class RecordFormat implements ValueFormat {
     private final Constructor<?> constructor;
     private final List<Component> components = new ArrayList<>();
     private final boolean isImmutable;
+    private final Schema schema;
 
     RecordFormat(Type declared, FormatResolver formats, @Nullable Object prototype) {
         this.type = GenericTypes.raw(declared);
@@ -78,6 +79,12 @@ final class RecordFormat implements ValueFormat {
                     "the module of " + type.getName() + " must open its package to io.raftlite.core", closed);
         }
         this.isImmutable = components.stream().allMatch(component -> component.format.isImmutable());
+        this.schema = new Schema(
+                Schema.Kind.RECORD,
+                type.getSimpleName(),
+                components.stream()
+                        .map(one -> new Schema.Part(one.accessor.getName(), one.format.schema()))
+                        .toList());
     }
 
     /** Returns the values of the components that are written. */
@@ -176,12 +183,7 @@ final class RecordFormat implements ValueFormat {
 
     @Override
     public Schema schema() {
-        return new Schema(
-                Schema.Kind.RECORD,
-                toString(),
-                components.stream()
-                        .map(one -> new Schema.Part(one.accessor.getName(), one.format.schema()))
-                        .toList());
+        return schema;
     }
 
     private interface Call {

@@ -6,7 +6,6 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
 import io.raftlite.version.Schema;
-import io.raftlite.version.ValueFormatter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     private final Codec<C> commands;
-    private final Schema commandSchema;
+    private final CommandDescriber describer;
     private final Codec<R> results;
     private final Codec<S> canonicalStates;
     private @Nullable Codec<S> states;
@@ -57,7 +56,7 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     protected TypedMachine(Adapter<?, ?>... adapters) {
         Type[] types = types(getClass());
         this.commands = Codec.of(types[0], adapters);
-        this.commandSchema = commands.schema();
+        this.describer = new CommandDescriber(types[0], List.of(adapters));
         this.results = Codec.of(types[1], adapters);
         this.canonicalStates = new Codec<>(types[2], List.of(adapters), EncodingPurpose.COMPARISON, null);
     }
@@ -232,10 +231,13 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
         checkBeforeLog(command);
     }
 
-    /** Returns the names and values of a command's components. Override it to leave out secrets. */
+    /**
+     * Returns the names and values of a command's components. A record or an adapted class with its own {@code toString()} shows only that
+     * text, at any depth, so it can hide a secret. That method runs on any thread, and must be fast. Unreadable bytes show only their size.
+     */
     @Override
     public Optional<String> describeForLog(ByteBuffer command) {
-        return ValueFormatter.format(commandSchema, command, ValueFormatter.MAX_LOGGED_CHARS);
+        return Optional.of(describer.describe(command));
     }
 
     @Override

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns the bytes of a typed value into text by its {@link Schema}, as in {@code Put[item="nail", count=5]}. It needs no class of the program, and
- * runs none of its code. The limit of the text also limits the work.
+ * Turns the bytes of a typed value into text by its {@link Schema}, as in {@code Put[item="nail", count=5]}. Apart from the
+ * {@link OwnTexts}, it needs no class of the program, and the limit of the text also limits the work.
  */
 public final class ValueFormatter {
     /** The longest description of a command in a line of the log output. */
@@ -16,19 +16,32 @@ public final class ValueFormatter {
 
     private static final int CODEC_FORMAT = 1;
 
+    /** Describes the values of the types that have a text of their own. */
+    public interface OwnTexts {
+        /** Reads one value, and returns its text; reads nothing and returns empty if the type has no text of its own. */
+        Optional<String> read(Schema type, ByteBuffer in);
+    }
+
+    private final OwnTexts ownTexts;
     private final ByteBuffer in;
     private final int maxChars;
     private final StringBuilder text = new StringBuilder();
 
-    private ValueFormatter(ByteBuffer in, int maxChars) {
+    private ValueFormatter(ByteBuffer in, int maxChars, OwnTexts ownTexts) {
+        this.ownTexts = ownTexts;
         this.in = in;
         this.maxChars = maxChars;
     }
 
     /** Returns the text, which ends with "…" if it is cut; empty if the bytes are no value of the type. It leaves their position. */
     public static Optional<String> format(Schema type, ByteBuffer bytes, int maxChars) {
+        return format(type, bytes, maxChars, (part, in) -> Optional.empty());
+    }
+
+    /** Like {@link #format(Schema, ByteBuffer, int)}, but a value with a text of its own shows only that text, at any depth. */
+    public static Optional<String> format(Schema type, ByteBuffer bytes, int maxChars, OwnTexts ownTexts) {
         try {
-            return new ValueFormatter(bytes.slice(), maxChars).format(type);
+            return new ValueFormatter(bytes.slice(), maxChars, ownTexts).format(type);
         } catch (BufferUnderflowException | IllegalArgumentException otherType) {
             return Optional.empty();
         }
@@ -52,6 +65,11 @@ public final class ValueFormatter {
 
     private void value(Schema type) {
         if (isFull()) {
+            return;
+        }
+        Optional<String> own = ownTexts.read(type, in);
+        if (own.isPresent()) {
+            text.append(own.get());
             return;
         }
         List<Schema.Part> parts = type.parts();
