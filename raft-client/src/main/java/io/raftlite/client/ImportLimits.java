@@ -95,8 +95,12 @@ final class ImportLimits {
         return writable.contains("");
     }
 
+    boolean mayWrite(String key) {
+        return writable.stream().anyMatch(key::startsWith);
+    }
+
     void requireWritable(String key) {
-        if (writable.stream().noneMatch(key::startsWith)) {
+        if (!mayWrite(key)) {
             throw new Refused(
                     "the token may not write the key '" + ImportTally.shortened(key) + "'; nothing was done",
                     ErrorCodes.FORBIDDEN,

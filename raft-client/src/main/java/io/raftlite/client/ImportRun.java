@@ -49,6 +49,7 @@ final class ImportRun {
     private final ImportTally tally;
     private @Nullable ImportEntry firstToNeedRise;
     private @Nullable ImportEntry first;
+    private boolean hasNotedRights;
     private ImportGrowth.Size size = ImportGrowth.Size.ZERO;
 
     ImportRun(RaftClient client, Options options, FileChannel file, String name) {
@@ -84,7 +85,7 @@ final class ImportRun {
     private void checkAgainstStore(boolean mayEmptyValues) throws IOException {
         ImportLimits limits = new ImportLimits(client);
         if (!limits.mayWriteAll()) {
-            readImportable("checking the rights", entry -> limits.requireWritable(entry.key()));
+            readImportable("checking the rights", entry -> checkRights(limits, entry.key()));
         }
         limits.requireNotFull();
         Optional<ImportGrowth> growth =
@@ -109,6 +110,17 @@ final class ImportRun {
                     "run etcdctl get without --keys-only; if the values are meant to be empty, delete those keys first");
         }
         growth.flatMap(limits::requireCapacity).ifPresent(options.notes);
+    }
+
+    /** A dry run only reads, so it may have a weaker token than the import that follows. */
+    private void checkRights(ImportLimits limits, String key) {
+        if (!options.isDryRun) {
+            limits.requireWritable(key);
+        } else if (!hasNotedRights && !limits.mayWrite(key)) {
+            hasNotedRights = true;
+            options.notes.accept("the token may not write the key '" + ImportTally.shortened(key)
+                    + "', so the import itself needs another token");
+        }
     }
 
     private ImportSource read(String step, Consumer<ImportEntry> sink) throws IOException {

@@ -91,7 +91,10 @@ public final class KeyImport {
                 client, new ImportRun.Options(true, options.isDryRun(), options.progress(), options.notes()));
     }
 
-    /** Returns an import that only reads the store, and returns what it would do. It throws what the checks of the import would. */
+    /**
+     * Returns an import that only reads the store, and returns what it would do. It throws what the checks of the import would, except
+     * that a token which may only read the keys gets a {@linkplain #notingTo note}.
+     */
     public KeyImport dryRun() {
         return new KeyImport(
                 client, new ImportRun.Options(options.overwrites(), true, options.progress(), options.notes()));

@@ -367,6 +367,29 @@ class ExportImportTest {
     }
 
     @Test
+    void a_dry_run_with_a_read_only_token_prints_its_counts_and_one_note() throws Exception {
+        Path tokens = Files.writeString(
+                directory.resolve("tokens"),
+                "ci read sha256:" + ByteString.encodeUtf8("ci-token").sha256().hex() + "\n");
+        String ci = "--token-file=" + Files.writeString(directory.resolve("ci"), "ci-token");
+        try (LocalNodes<RaftGroups> nodes = new LocalNodes<>()) {
+            nodes.reserve("A");
+            URI node = nodes.addresses().get("A");
+            NodeConfig config = NodeConfig.builder("shop", "A", nodes.addresses())
+                    .data(directory.resolve("A"))
+                    .tokens(tokens)
+                    .build();
+            nodes.put("A", RaftGroups.start(config)).store("orders").ready().join();
+
+            Output dryRun = run(node, lines(2), "import", "-f", "-", "--dry-run", "--group=orders", ci);
+
+            assertThat(dryRun.exitCode()).as(dryRun.err()).isZero();
+            assertThat(dryRun.out()).contains("2 keys created");
+            assertThat(dryRun.err()).containsOnlyOnce("the token may not write");
+        }
+    }
+
+    @Test
     void json_tells_a_script_what_was_left_out() {
         String file =
                 "[{\"key\":\"a\",\"flags\":7,\"value\":\"MQ==\"}]{\"kvs\":[{\"key\":\"/w==\",\"value\":\"MQ==\"}]}";
