@@ -60,6 +60,7 @@ public final class RecoveryGuard {
     private Optional<KnownRecovery> known;
     private BindingProof binding;
     private boolean isStarting;
+    private boolean hasLostLeader;
     private boolean awaitsResponses;
     private boolean hasNews = true;
     private long deadlineNanos = Long.MAX_VALUE;
@@ -138,6 +139,7 @@ public final class RecoveryGuard {
     void follow(Status now) {
         hasNews |=
                 now.configuration() != status.configuration() || !now.leader().equals(status.leader());
+        followLeader(now);
         status = now;
         isStarting &= now.leader().isNone();
         if (hasNews) {
@@ -146,7 +148,7 @@ public final class RecoveryGuard {
             announce();
         }
         // The requests of a bound member spread its proof, and the responses bring a reinstatement.
-        if ((isBound() || (isStarting && !isLeftBehind())) && clock.nanoTime() >= nextAskNanos) {
+        if ((isBound() || hasLostLeader || (isStarting && !isLeftBehind())) && clock.nanoTime() >= nextAskNanos) {
             deadlineNanos = Math.min(deadlineNanos, clock.nanoTime() + ELECTION_TIMEOUTS * timeoutNanos);
             nextAskNanos = clock.nanoTime() + timeoutNanos;
             ask.accept(announced);
@@ -155,6 +157,16 @@ public final class RecoveryGuard {
             awaitsResponses = false;
             held.forEach(release);
             held.clear();
+        }
+    }
+
+    /** A pre-vote never goes to a recovered learner, so a member asks all others if no ordinary failover replaces its leader. */
+    private void followLeader(Status now) {
+        if (!now.leader().isNone() || !now.configuration().contains(now.self())) {
+            hasLostLeader = false;
+        } else if (!status.leader().isNone()) {
+            hasLostLeader = true;
+            nextAskNanos = clock.nanoTime() + timeoutNanos;
         }
     }
 

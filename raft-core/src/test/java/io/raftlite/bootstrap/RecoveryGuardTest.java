@@ -35,6 +35,7 @@ class RecoveryGuardTest {
     private final List<Message> released = new ArrayList<>();
     private Configuration members = members(DISK, 0);
     private long nanos;
+    private int asked;
     private RecoveryNotice announced = RecoveryNotice.NONE;
     private BindingProof storedProof = BindingProof.NONE;
     private RecoveryGuard guard = start(Optional.empty());
@@ -75,13 +76,10 @@ class RecoveryGuardTest {
 
     private RecoveryGuard start(Optional<KnownRecovery> stored) {
         RecoveryGuard started = new RecoveryGuard(
-                status(NodeId.NONE),
-                stored,
-                storedProof,
-                Duration.ofNanos(10),
-                () -> nanos,
-                released::add,
-                notice -> announced = notice);
+                status(NodeId.NONE), stored, storedProof, Duration.ofNanos(10), () -> nanos, released::add, notice -> {
+                    announced = notice;
+                    asked++;
+                });
         started.askFirst();
         started.follow(status(NodeId.NONE));
         return started;
@@ -90,6 +88,20 @@ class RecoveryGuardTest {
     private void respond(NodeId member, PeerDisk disk) {
         guard.onDisk(member, disk);
         guard.follow(status(NodeId.NONE));
+    }
+
+    @Test
+    void a_member_asks_again_while_its_lost_leader_is_not_replaced() {
+        guard.follow(status(C));
+        asked = 0;
+
+        for (nanos = 100; nanos <= 120; nanos++) {
+            guard.follow(status(NodeId.NONE));
+        }
+        nanos = 200;
+        guard.follow(status(C));
+
+        assertThat(asked).isEqualTo(2);
     }
 
     @Test
