@@ -217,7 +217,7 @@ groups:
       - alert: RaftNodeImpaired
         expr: |
           max without (member) (label_replace(label_replace(label_join(
-            raft_condition{code!~"stopping|no-leader|catching-up|stepped-aside|disk-full|disk-stalled|backup-failing"},
+            raft_condition{code!~"stopping|no-leader|catching-up|stepped-aside|drill|disk-full|disk-stalled|backup-failing"},
             "member", ";", "node", "cluster"),
             "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
             "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))

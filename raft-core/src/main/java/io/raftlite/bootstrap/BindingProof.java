@@ -1,27 +1,61 @@
 package io.raftlite.bootstrap;
 
 import io.raftlite.EntryId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What the members of a cluster know of the binding recoveries that have left them out. A recovery binds if its survivor has first asked
  * them, and has found neither a leader nor a quorum.
  *
- * <p>The log orders recoveries and reinstatements, so no clock is needed. Both positions only grow, so members agree in whichever order
- * they {@linkplain #merge merge} them, and a member that was down brings no old proof back:
+ * <p>A reinstatement outranks the recovered copies that it names, and no other. The list only grows, and an outranked copy stays so. Hence
+ * members agree in whichever order they {@linkplain #merge merge} their lists, and a member that was down brings no old proof back:
  *
  * <pre>
- *   A, B   1 1 1 2 2    are left behind by the recovery at index 2, reinstated at index 3, and elect in term 2
+ *   A, B   1 1 1 2 2    are left behind by S, and reinstated
  *   S      1 1          was recovered by mistake; its proof is outranked for good
- *   S      1 1 1 2      has joined again; a recovery of this copy binds
+ *   S      1 1 1 2      is back from an image, and has caught up; a recovery of this copy binds
+ *   T      1            has been cut off; a recovery of this copy binds too
  * </pre>
  *
- * @param survivorDisk the incarnation of the member that has given the proof
- * @param recoveredAt the last entry of this log that the survivor had
- * @param reinstatedAt an operator has outranked all recoveries up to this entry
+ * @param survivors the one with the latest entry first
  */
-public record BindingProof(long survivorDisk, EntryId recoveredAt, EntryId reinstatedAt) {
+public record BindingProof(List<Survivor> survivors) {
 
-    public static final BindingProof NONE = new BindingProof(0, EntryId.ZERO, EntryId.ZERO);
+    /** Limits the header and the file. The copies with the oldest entries are forgotten first. */
+    private static final int MAX_SURVIVORS = 32;
+
+    private static final String BINDS = "binds";
+    private static final String OUTRANKED = "outranked";
+
+    private static final Comparator<Survivor> LATEST_FIRST = Comparator.comparing(Survivor::last)
+            .thenComparingLong(Survivor::disk)
+            .reversed();
+
+    public static final BindingProof NONE = new BindingProof(List.of());
+
+    /**
+     * A copy that was recovered.
+     *
+     * @param disk its incarnation
+     * @param last the last entry of this log that it had
+     */
+    public record Survivor(long disk, EntryId last, boolean isOutranked) {}
+
+    public BindingProof {
+        Map<Survivor, Survivor> byCopy = new TreeMap<>(LATEST_FIRST);
+        survivors.forEach(next -> byCopy.merge(next, next, (one, other) -> one.isOutranked ? one : other));
+        survivors = byCopy.values().stream().limit(MAX_SURVIVORS).toList();
+    }
+
+    /** Returns the proof that a survivor gives. */
+    public static BindingProof of(long disk, EntryId last) {
+        return new BindingProof(List.of(new Survivor(disk, last, false)));
+    }
 
     /**
      * Reads the result of {@link #encode}.
@@ -29,39 +63,61 @@ public record BindingProof(long survivorDisk, EntryId recoveredAt, EntryId reins
      * @throws IllegalArgumentException for any other text
      */
     public static BindingProof decode(String text) {
-        String[] numbers = text.split(",", -1);
-        if (numbers.length != 5) {
-            throw new IllegalArgumentException("a proof has five numbers, not " + numbers.length);
+        return text.isEmpty()
+                ? NONE
+                : new BindingProof(Stream.of(text.split(",", -1))
+                        .map(BindingProof::decodeSurvivor)
+                        .toList());
+    }
+
+    private static Survivor decodeSurvivor(String text) {
+        String[] parts = text.split(":", -1);
+        if (parts.length != 4 || !List.of(BINDS, OUTRANKED).contains(parts[3])) {
+            throw new IllegalArgumentException("a survivor must be like 7:12:1:" + BINDS);
         }
-        return new BindingProof(
-                EntryId.requireInRange("incarnation", Long.parseLong(numbers[0])),
-                new EntryId(Long.parseLong(numbers[1]), Long.parseLong(numbers[2])),
-                new EntryId(Long.parseLong(numbers[3]), Long.parseLong(numbers[4])));
+        return new Survivor(
+                EntryId.requireInRange("incarnation", Long.parseLong(parts[0])),
+                new EntryId(Long.parseLong(parts[1]), Long.parseLong(parts[2])),
+                parts[3].equals(OUTRANKED));
     }
 
     /** Returns the text in headers and on disk. */
     public String encode() {
-        return survivorDisk + "," + recoveredAt.index() + "," + recoveredAt.term() + "," + reinstatedAt.index() + ","
-                + reinstatedAt.term();
+        return String.join(
+                ",",
+                survivors.stream()
+                        .map(one -> one.disk + ":" + one.last.index() + ":" + one.last.term() + ":"
+                                + (one.isOutranked ? OUTRANKED : BINDS))
+                        .toList());
     }
 
     /** Returns whether the members must not serve. */
     public boolean binds() {
-        return recoveredAt.compareTo(reinstatedAt) > 0;
+        // This runs for each message.
+        return !survivors.isEmpty() && binding().isPresent();
     }
 
-    /** Returns the later recovery and the later reinstatement of both. */
+    /** Returns a survivor that keeps the members from serving. */
+    Optional<Survivor> binding() {
+        return survivors.stream().filter(one -> !one.isOutranked).findFirst();
+    }
+
+    /** Returns the survivors and the reinstatements of both. */
     public BindingProof merge(BindingProof other) {
-        BindingProof latest = other.recoveredAt.compareTo(recoveredAt) > 0 ? other : this;
-        return new BindingProof(latest.survivorDisk, latest.recoveredAt, later(reinstatedAt, other.reinstatedAt));
+        return other.survivors.isEmpty()
+                ? this
+                : new BindingProof(Stream.concat(survivors.stream(), other.survivors.stream())
+                        .toList());
     }
 
-    /** Outranks this recovery. The last entry of the own log also covers survivors that had more entries than the one in this proof. */
-    public BindingProof reinstated(EntryId ownLast) {
-        return new BindingProof(survivorDisk, recoveredAt, later(reinstatedAt, later(recoveredAt, ownLast)));
+    /** Outranks all survivors in this proof. */
+    public BindingProof reinstated() {
+        return new BindingProof(survivors.stream()
+                .map(one -> new Survivor(one.disk, one.last, true))
+                .toList());
     }
 
-    private static EntryId later(EntryId one, EntryId other) {
-        return one.compareTo(other) >= 0 ? one : other;
+    BindingProof onlyOutranked() {
+        return new BindingProof(survivors.stream().filter(Survivor::isOutranked).toList());
     }
 }

@@ -84,9 +84,7 @@ public final class RecoveryGuard {
         this.status = first;
         this.known = stored.filter(this::isOfThisLog);
         // After a rollback, release 1.7 may have reinstated this member. If not, the survivor gives its proof again.
-        this.binding = storedProof.binds() && !isLeftBehind()
-                ? new BindingProof(0, EntryId.ZERO, storedProof.reinstatedAt())
-                : storedProof;
+        this.binding = storedProof.binds() && !isLeftBehind() ? storedProof.onlyOutranked() : storedProof;
         this.timeoutNanos = electionTimeout.toNanos();
         this.clock = clock;
         this.release = release;
@@ -128,9 +126,12 @@ public final class RecoveryGuard {
     private void merge(BindingProof proof) {
         boolean wasBound = isBound();
         binding = binding.merge(proof);
-        if (wasBound || isBound()) {
-            known = Optional.of(new KnownRecovery(
-                    binding.survivorDisk(), status.configuration().recoveries(), !isBound()));
+        if (isBound()) {
+            known = binding.binding()
+                    .map(survivor -> new KnownRecovery(
+                            survivor.disk(), status.configuration().recoveries(), false));
+        } else if (wasBound) {
+            known = known.map(KnownRecovery::overruled);
         }
     }
 
@@ -192,7 +193,9 @@ public final class RecoveryGuard {
         Configuration members = status.configuration();
         responses.keySet().removeIf(id -> !members.contains(id));
         overruledBy.keySet().removeIf(id -> !members.contains(id));
-        recordedPeers().forEach(peer -> merge(new BindingProof(peer.incarnation(), bindsAt(peer), EntryId.ZERO)));
+        recordedPeers()
+                .filter(peer -> !bindsAt(peer).equals(EntryId.ZERO))
+                .forEach(peer -> merge(BindingProof.of(peer.incarnation(), bindsAt(peer))));
         if (!isBound()) {
             learnOverrulable(members);
         }

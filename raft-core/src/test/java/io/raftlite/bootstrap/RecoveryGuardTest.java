@@ -25,8 +25,8 @@ class RecoveryGuardTest {
     private static final KnownRecovery PROOF = new KnownRecovery(DISK, 0, false);
     private static final EntryId LAST = new EntryId(4, 1);
     private static final PeerDisk CHECKED = new PeerDisk(DISK, 1, false, LAST);
-    private static final BindingProof BINDING = new BindingProof(DISK, LAST, EntryId.ZERO);
-    private static final BindingProof REINSTATED = BINDING.reinstated(new EntryId(5, 1));
+    private static final BindingProof BINDING = BindingProof.of(DISK, LAST);
+    private static final BindingProof REINSTATED = BINDING.reinstated();
     private static final Message APPEND =
             new Message.AppendRequest(new Envelope("c", C, A, 2, 1, 1), 1, LAST, List.of(), 0, 0);
     private static final Message PRE_VOTE =
@@ -272,12 +272,12 @@ class RecoveryGuardTest {
     }
 
     @Test
-    void a_reinstatement_outranks_the_proofs_of_all_survivors_and_of_late_members() {
+    void a_reinstatement_outranks_the_proof_of_a_late_member() {
         respond(S, CHECKED);
 
         guard.onProof(REINSTATED);
         guard.onProof(BINDING);
-        respond(C, new PeerDisk(2, 1, false, new EntryId(5, 1)));
+        guard.follow(status(NodeId.NONE));
 
         assertThat(guard.passes(PRE_VOTE)).isTrue();
         assertThat(announced.overruledDisk()).isEqualTo(DISK);
@@ -301,6 +301,18 @@ class RecoveryGuardTest {
         respond(S, new PeerDisk(DISK, 1, false, new EntryId(6, 2)));
 
         assertThat(guard.passes(APPEND)).isFalse();
+    }
+
+    @Test
+    void a_reinstatement_does_not_outrank_the_recovery_of_a_copy_that_lags() {
+        storedProof = REINSTATED;
+        guard = start(Optional.of(PROOF.overruled()));
+
+        respond(C, new PeerDisk(2, 1, false, new EntryId(3, 1)));
+
+        assertThat(guard.passes(APPEND)).isFalse();
+        assertThat(guard.known().orElseThrow().survivorIn(members)).contains("C");
+        assertThat(BindingProof.decode(announced.proof().encode())).isEqualTo(guard.binding());
     }
 
     @Test

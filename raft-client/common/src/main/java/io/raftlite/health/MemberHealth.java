@@ -62,7 +62,7 @@ public enum MemberHealth {
                     BACKUP_FAILING,
                     TASK_FAILING,
                     SESSION_QUOTA -> WARNING;
-            case STEPPED_ASIDE -> OK;
+            case STEPPED_ASIDE, DRILL -> OK;
         };
     }
 

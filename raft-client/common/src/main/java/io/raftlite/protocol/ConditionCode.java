@@ -26,6 +26,7 @@ public enum ConditionCode {
     COMMIT_STALLED,
     APPLY_STALLED,
     STEPPED_ASIDE,
+    DRILL,
     RECOVERED_BESIDE,
     LOG_DAMAGED,
     SNAPSHOT_DAMAGED,

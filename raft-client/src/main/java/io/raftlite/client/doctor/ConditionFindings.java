@@ -49,7 +49,13 @@ final class ConditionFindings {
             case OUTDATED, REFUSED, DATA_DAMAGED, LOG_DAMAGED, OPEN_FAILED -> Optional.empty();
             // BootstrapFindings and RecoveryFindings merge these for all nodes.
             case FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD -> Optional.empty();
-            case LEFT_BEHIND -> Optional.empty();
+            case LEFT_BEHIND ->
+                problem(
+                        node + " serves nobody, because " + detail,
+                        "if that was a mistake, stop it, and run raft-node reinstate with its --data before you upgrade the others; else stop the others at once");
+            case DRILL ->
+                Optional.of(new Finding(
+                        false, node + " is a drill, and connects to no other node", "delete its data afterwards"));
             case RECOVERED_BESIDE -> problem(node + " keeps serving, although " + detail, RecoveryFindings.CHOOSE_SIDE);
             case PROTOCOL_STALLED ->
                 problem(stalls, "see to it that its output is read; else take a thread dump, and restart it");

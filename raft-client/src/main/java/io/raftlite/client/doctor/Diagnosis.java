@@ -6,6 +6,7 @@ import io.raftlite.client.Members.Member;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.health.GroupHealth;
+import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.StatusResponse;
 import java.time.Instant;
@@ -154,7 +155,9 @@ final class Diagnosis {
             return;
         }
         long voters = members.stream().filter(Member::isVoter).count();
-        if (voters == 1 && reports.stream().anyMatch(report -> report.recoveries() > 0)) {
+        if (voters == 1
+                && reports.stream().anyMatch(report -> report.recoveries() > 0)
+                && RecoveryFindings.with(ConditionCode.DRILL, reports).isEmpty()) {
             problem(
                     "one member is left since the recovery: if its disk fails, everything is lost",
                     growth(Advice.of("add two new ones: " + join(members.get(0)))));

@@ -31,7 +31,7 @@ final class RecoveryFindings {
             return Optional.of(new Finding(
                     true,
                     "the recovery of " + names(held) + " is held back" + reason(held),
-                    CHOOSE_SIDE + "; then repeat recover, and restart " + names(held)));
+                    CHOOSE_SIDE + "; in that case, repeat recover, and restart " + names(held)));
         }
         List<StatusReport> serving = with(ConditionCode.RECOVERED_BESIDE, asked);
         if (!examined.containsAll(serving)) {
@@ -57,11 +57,12 @@ final class RecoveryFindings {
 
     /** Returns whether a node was recovered already, and serves nothing because of the old members. It is not the cluster then. */
     static boolean isHeld(StatusReport node) {
-        return !node.response().awaitsRestart()
+        return node.recoveries() > 0
+                && !node.response().awaitsRestart()
                 && !with(ConditionCode.RECOVERY_HELD, List.of(node)).isEmpty();
     }
 
-    private static List<StatusReport> with(ConditionCode code, List<StatusReport> reports) {
+    static List<StatusReport> with(ConditionCode code, List<StatusReport> reports) {
         return reports.stream()
                 .filter(node -> node.response().conditions().stream().anyMatch(condition -> condition.is(code)))
                 .toList();

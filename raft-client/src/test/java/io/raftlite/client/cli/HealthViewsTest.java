@@ -62,6 +62,7 @@ class HealthViewsTest {
                     BACKUP_FAILING,
                     TASK_FAILING,
                     SESSION_QUOTA -> new Row("warning", 1, "why");
+            case DRILL -> new Row("ok", 1, "is a drill");
             case STEPPED_ASIDE -> new Row("ok", 1, "has given up leadership");
         };
     }

@@ -195,4 +195,21 @@ class OldCopiesTest {
 
         assertThat(doctor()).contains("--join").doesNotContain("reinstate");
     }
+
+    @Test
+    void a_held_survivor_is_not_taken_for_the_cluster() {
+        nodes("A", "ABC", 2, "clusterId: old, term: 3");
+        nodes("B", "B", 0, "clusterId: new, recoveries: 1, term: 1003, conditions: [{code: recovery-held}]");
+
+        assertThat(doctor()).startsWith("the recovery of B is held back");
+        assertThat(status().nodes()).anyMatch(node -> node.id().equals("A") && node.reachable());
+    }
+
+    @Test
+    void a_member_that_is_left_behind_beside_a_leader_of_the_previous_release_is_named() {
+        nodes("AB", "ABC", 2, "term: 3, leader: {id: A}");
+        nodes("C", "ABC", 2, "term: 3, conditions: [{code: left-behind, unready: true}]");
+
+        assertThat(doctor()).contains("C serves nobody", "raft-node reinstate");
+    }
 }

@@ -126,6 +126,9 @@ public final class MemberConditions implements GroupChecks.Group {
             all.add(Condition.of(
                     STEPPED_ASIDE, "it has given up leadership after a stall, and lets others lead for now", false));
         }
+        if (host.recovery().isDrill()) {
+            all.add(Condition.of(ConditionCode.DRILL, "it is a drill, and connects to no other node", false));
+        }
         add(all, ConditionCode.RECOVERED_BESIDE, recovery(KnownRecovery::isOverruled));
         add(all, LOG_DAMAGED, files.logDamage());
         add(all, SNAPSHOT_DAMAGED, files.snapshotDamage());

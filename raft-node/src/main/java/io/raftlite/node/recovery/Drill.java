@@ -25,19 +25,15 @@ import java.util.stream.Stream;
 import okhttp3.HttpUrl;
 import okhttp3.Interceptor;
 import okhttp3.Response;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A copy of a node's data that {@code raft-node recover --drill} has marked for good. The mark is the file {@code drill}, with the
  * addresses of the old members.
  *
  * <p>Production never finds a drill, because it runs at none of those addresses. A drill never finds production, because it sends requests
- * only to itself. And its clients never do, because each of its groups lists no other address than the drill's own.
+ * only to itself. And its clients never do, because each of its groups has only the drill's own address among its members.
  */
 public final class Drill {
-    private static final Logger logger = LoggerFactory.getLogger(Drill.class);
-
     private static final String FILE = "drill";
 
     private final URI address;
@@ -74,8 +70,7 @@ public final class Drill {
             return Optional.empty();
         }
         for (URI old : oldAddresses(node.data().resolve(FILE))) {
-            boolean isAlias = old.getPort() == node.port() && Addresses.isLoopback(old.getHost());
-            if (isAlias || Addresses.isSamePort(old, node.advertise())) {
+            if (PlanApplier.isAt(old, node)) {
                 throw new NodeException(
                         node.data() + " is a drill, and " + old + " is the address of an old member, where the"
                                 + " clients of production would find it; start it with another --port, and another --advertise if it has one");
@@ -123,11 +118,6 @@ public final class Drill {
     Optional<Birth> separate(NodeConfig group, DataDirectory data) throws IOException {
         RecoveredState log = data.log().recovered();
         Configuration latest = DirectoryRecovery.latest(log);
-        if (!group.group().isRunTime()) {
-            logger.info(
-                    "{} [MEMBER] is a drill: it connects to no other node, and makes no scheduled backups",
-                    group.name());
-        }
         if (latest.members().stream().allMatch(member -> Addresses.isSamePort(URI.create(member.address()), address))) {
             return Optional.empty();
         }

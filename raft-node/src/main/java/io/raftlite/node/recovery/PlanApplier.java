@@ -132,13 +132,25 @@ public final class PlanApplier {
         return Optional.of(DirectoryRecovery.join(data, joined.get()));
     }
 
-    /** Checks a directory that was recovered, and has had no leader since. At another address, no old member or client finds it. */
+    /** Checks a directory that was recovered, and has had no leader since. */
     private void checkIfPending(NodeConfig group, DataDirectory data) throws IOException {
         Optional<Configuration> former = DirectoryRecovery.formerOfPending(data);
-        if (former.isEmpty() || !(isAtRecordedAddress(data) || storedHold(group).isPresent())) {
+        if (former.isEmpty()) {
             return;
         }
         Configuration forced = DirectoryRecovery.latest(data.log().recovered());
+        // No old member or client finds another address. But a vote from there would elect a survivor whose own check
+        // is old.
+        if (!isAtRecordedAddress(data)
+                && forced.voters().size() == 1
+                && storedHold(group).isEmpty()) {
+            if (!group.group().isRunTime()) {
+                logger.warn(
+                        "{} [MEMBER] is not at its recorded address, so its recovery stops no old member that serves; keep those down",
+                        group.name());
+            }
+            return;
+        }
         GroupOrder applied = new GroupOrder(
                 group.group().name(),
                 data.birth().cluster(),
@@ -151,7 +163,7 @@ public final class PlanApplier {
         Set<String> lost = leftOut(former.get().members().stream(), forced).stream()
                 .map(SurvivorReport.Node::id)
                 .collect(Collectors.toSet());
-        if (!isHeld(group, data, applied, lost)) {
+        if (!isHeld(group, data, applied, lost) && isAtRecordedAddress(data)) {
             DirectoryRecovery.markBinding(data);
         }
     }
@@ -159,8 +171,14 @@ public final class PlanApplier {
     private boolean isAtRecordedAddress(DataDirectory data) {
         return DirectoryRecovery.latest(data.log().recovered())
                 .member(data.birth().self())
-                .filter(self -> Addresses.isSamePort(URI.create(self.address()), config.advertise()))
+                .filter(self -> isAt(URI.create(self.address()), config))
                 .isPresent();
+    }
+
+    /** Returns whether an address leads to a node. This machine has several names. */
+    static boolean isAt(URI address, NodeConfig node) {
+        return address.getRawAuthority().equalsIgnoreCase(node.advertise().getRawAuthority())
+                || (address.getPort() == node.port() && Addresses.isLoopback(address));
     }
 
     private boolean isHeld(NodeConfig group, DataDirectory data, GroupOrder order, Set<String> lost)
@@ -214,7 +232,7 @@ public final class PlanApplier {
         return hold;
     }
 
-    /** Returns why a group's recovery was held back at its start; empty if it was not, or there was none. */
+    /** Returns why a group's recovery is held back. Empty after a repeated recover, although the group stays idle until its restart. */
     public Optional<String> held(String group) {
         return Optional.ofNullable(held.get(group)).map(RecoveryCheck.Hold::describe);
     }

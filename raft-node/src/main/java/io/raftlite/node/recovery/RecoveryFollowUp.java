@@ -127,9 +127,12 @@ public final class RecoveryFollowUp {
                         .isPresent();
         Survey survey = Survey.of(node.report(), peers, background);
         Set<String> unseen = new TreeSet<>(staged.unseen());
-        unseen.removeIf(survey::hasReport);
+        // A held survivor has found the old cluster running, perhaps after the check of this one.
+        survey.reports().stream()
+                .filter(report -> !report.isHeld())
+                .forEach(report -> unseen.remove(report.self().id()));
         if (!unseen.isEmpty()) {
-            warn("start the other survivors " + unseen);
+            warn("the survivors " + unseen + " are down, or hold their recovery back");
             return;
         }
         Map<String, GroupDecision> decisions = new HashMap<>();

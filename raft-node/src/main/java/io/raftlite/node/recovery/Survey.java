@@ -124,10 +124,6 @@ public final class Survey {
         return groups;
     }
 
-    public boolean hasReport(String node) {
-        return reports.containsKey(node);
-    }
-
     /** Returns whether a node runs a release without the routes of a recovery. A node with groups asks for a group instead. */
     private boolean isOfEarlierRelease(String node) {
         PeerApiClient.RefusedException refusal = refusals.get(node);

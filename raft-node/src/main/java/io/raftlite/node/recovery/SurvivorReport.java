@@ -58,8 +58,7 @@ public record SurvivorReport(
                 // Only the catalog gives a run-time group members. A fixed group with its name must not join it.
                 continue;
             }
-            // A pending recovery that is held or replaced takes no new members.
-            boolean isHeld = copy.isPending() && isolated.contains(copy.group());
+            boolean isHeld = isHeld(copy);
             if (copy.configuration().recoveries() > 0 && !isHeld) {
                 clusters.put(copy.birth().clusterName(), copy.cluster());
             }
@@ -70,6 +69,16 @@ public record SurvivorReport(
                     .forEach(order -> clusters.put(copy.birth().clusterName(), order.cluster()));
         }
         return clusters;
+    }
+
+    /** Returns whether the recovery of any of its groups is held back. */
+    boolean isHeld() {
+        return copies.stream().anyMatch(this::isHeld);
+    }
+
+    /** Returns whether the recovery of a copy is held or replaced, so that it takes no new members. */
+    private boolean isHeld(Copy copy) {
+        return copy.isPending() && isolated.contains(copy.group());
     }
 
     /** Returns the highest number of recoveries among its copies. */

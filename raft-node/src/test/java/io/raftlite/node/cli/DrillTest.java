@@ -116,11 +116,27 @@ class DrillTest {
                 .doesNotContain(address("A"), address("S"));
         awaitBody("elsewhere", KEY, "old");
         write("elsewhere", "drill");
+        try (RaftClient client = client("elsewhere")) {
+            assertThat(client.admin().examine().findings())
+                    .anyMatch(finding -> finding.what().contains("is a drill"))
+                    .noneMatch(finding -> finding.what().contains("one member is left"));
+        }
         assertThat(get("A", KEY).body()).contains("old");
         NodeConfig drill = standby("elsewhere").data(directory.resolve("S")).build();
         try (NodeSecurity security = NodeSecurity.of(drill)) {
             assertThatThrownBy(() -> security.peers().status(address("A"))).hasMessageContaining("is a drill");
         }
+    }
+
+    @Test
+    void another_name_of_the_recorded_address_is_held_too() throws Exception {
+        foundAndStopStandby(false);
+        recover(0, "--members", "S");
+        nodes.addresses().put("alias", URI.create(address("S").replace("localhost", "127.0.0.1")));
+
+        startStandby("alias");
+
+        assertThat(get("S", "/api/v1/status").body()).contains("recovery-held");
     }
 
     @Test
@@ -142,6 +158,60 @@ class DrillTest {
 
         awaitBody("A", "/api/v1/status", "recovered-beside");
         write("A", "later");
+    }
+
+    @Test
+    void one_of_two_survivors_asks_the_old_members_from_another_address_too() throws Exception {
+        foundWithTwoStandbys();
+        recover(0, "--members", "S,T");
+
+        startStandby("elsewhere");
+
+        assertThat(get("elsewhere", "/api/v1/status").body()).contains("recovery-held");
+    }
+
+    @Test
+    void a_removed_node_stops_nobody_with_its_proof() throws Exception {
+        foundWithTwoStandbys();
+        nodes.stop("A");
+        recover(0, "--members", "S");
+        startStandby("S");
+        write("S", "recovered");
+        startSecondStandby();
+        awaitBody("T", "/api/v1/status", "left-behind");
+        nodes.close();
+        startProduction();
+        try (RaftClient client = client("A")) {
+            var unused = client.admin().remove("T");
+        }
+
+        startSecondStandby();
+
+        // A has read the headers of T before it responds.
+        await().atMost(WAIT).until(() -> ((RaftNode) nodes.get("T"))
+                .served().report().status().members().stream()
+                        .anyMatch(member -> member.id().equals("A") && member.reachable()));
+        write("A", "later");
+    }
+
+    private void foundWithTwoStandbys() throws Exception {
+        foundAndStopStandby(false);
+        nodes.reserve("T");
+        startSecondStandby();
+        startStandby("S");
+        awaitRecorded("T");
+        write("A", "both");
+        for (String standby : List.of("S", "T")) {
+            awaitBody(standby, KEY + "?consistency=stale", "both");
+            nodes.stop(standby);
+        }
+    }
+
+    private void startSecondStandby() throws Exception {
+        start(
+                "T",
+                NodeConfig.joining("T", URI.create(address("T")), URI.create(address("A")))
+                        .standby());
     }
 
     /** Lets each side take a write while the other is down. Then the survivor returns at its recorded address. */
@@ -166,15 +236,19 @@ class DrillTest {
             assertThat(!groups || client.admin().createGroup("orders", "store", List.of("A"), WAIT))
                     .isTrue();
         }
-        await().atMost(WAIT).until(() -> production()
-                .status()
-                .configuration()
-                .member(NodeId.of("S"))
-                .filter(standby -> standby.incarnation() != 0)
-                .isPresent());
+        awaitRecorded("S");
         write("A", "old");
         awaitBody("S", KEY + "?consistency=stale", "old");
         nodes.stop("S");
+    }
+
+    private void awaitRecorded(String id) {
+        await().atMost(WAIT).until(() -> production()
+                .status()
+                .configuration()
+                .member(NodeId.of(id))
+                .filter(standby -> standby.incarnation() != 0)
+                .isPresent());
     }
 
     private RaftNode production() {

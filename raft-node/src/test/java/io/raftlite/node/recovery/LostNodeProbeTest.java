@@ -110,6 +110,15 @@ class LostNodeProbeTest {
         assertThat(evidenceOf("C", C).hasLog()).isEqualTo(counts);
     }
 
+    @Test
+    void a_held_survivor_confirms_no_plan_and_invites_no_empty_founder() {
+        Copy pending = copy("planned", 1, true);
+        hasIsolated(new Copy(GROUP, "", pending.birth(), "", 1, pending.log(), 0, true), List.of(order("planned")));
+
+        assertThat(reports.get(C).isHeld()).isTrue();
+        assertThat(reports.get(C).recoveredClusters()).isEmpty();
+    }
+
     private Evidence evidenceOf(String id, Node... asked) {
         LostNodeProbe probe = new LostNodeProbe(nodes -> nodes.stream()
                 .map(node -> new Survey.Response(node, Optional.ofNullable(reports.get(node)), Optional.empty()))

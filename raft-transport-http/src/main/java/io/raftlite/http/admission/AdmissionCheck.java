@@ -125,7 +125,7 @@ public final class AdmissionCheck {
 
     /**
      * Reports the binding proof in admitted headers, if it is new. Cluster ids repeat, so it counts only if one of the two nodes has
-     * recorded the disk of the other.
+     * recorded the disk of the other. A removed node stops nobody, so a non-member needs a later configuration.
      */
     public void reportProof(WireHeaders headers) {
         BindingProof own = self.notice().proof();
@@ -133,7 +133,10 @@ public final class AdmissionCheck {
             return;
         }
         long recorded = boundIncarnation(headers);
-        if (headers.toIncarnation() == self.incarnation()
+        boolean mayBeMember = peer(headers).isPresent()
+                || headers.handshake().configurationIndex()
+                        > self.handshake(recorded).configurationIndex();
+        if ((mayBeMember && headers.toIncarnation() == self.incarnation())
                 || (recorded != WireHeaders.UNBOUND
                         && recorded == headers.envelope().incarnation())) {
             evidence.onProof(headers.notice().proof());

@@ -205,7 +205,7 @@ public record WireHeaders(
             return value == null ? BindingProof.NONE : BindingProof.decode(value);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(
-                    "header " + LEFT_BEHIND + " must be five whole numbers with commas, not " + Quote.of(value));
+                    "header " + LEFT_BEHIND + " must be a list like 7:12:1:binds, not " + Quote.of(value));
         }
     }
 

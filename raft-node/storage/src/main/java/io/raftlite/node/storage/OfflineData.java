@@ -336,8 +336,7 @@ public final class OfflineData implements AutoCloseable {
             OutdatedFile.writeRecovery(files, proof.map(KnownRecovery::overruled));
         }
         if (binding.binds()) {
-            EntryId last = state().map(DirectoryRecovery::last).orElse(EntryId.ZERO);
-            OutdatedFile.writeBinding(files, identity.cluster(), binding.reinstated(last));
+            OutdatedFile.writeBinding(files, identity.cluster(), binding.reinstated());
         }
         OwnerOnlyFiles.keepOwner(directory);
         return proof.isPresent() || binding.binds();

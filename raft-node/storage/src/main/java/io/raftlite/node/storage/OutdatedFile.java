@@ -18,14 +18,14 @@ final class OutdatedFile {
     static final String BINDING = "left-behind";
     static final String TEMPORARY = "outdated.tmp";
 
-    private static final int MAX_BYTES = 256;
+    private static final int MAX_BYTES = 4_096;
     private static final Pattern LINE = Pattern.compile(
             "((REMOVED|BARRED|SUPERSEDED) index=(\\d{1,16}) term=(\\d{1,16}) recoveries=(\\d{1,16})) crc32c=(\\w+)\\s*");
 
     private static final Pattern RECOVERY_LINE =
             Pattern.compile("(survivor=(\\d{1,16}) recoveries=(\\d{1,16}) overruled=(true|false)) crc32c=(\\w+)\\s*");
 
-    private static final Pattern BINDING_LINE = Pattern.compile("(cluster=(\\S+) proof=([\\d,]+)) crc32c=(\\w+)\\s*");
+    private static final Pattern BINDING_LINE = Pattern.compile("(cluster=(\\S+) proof=(\\S*)) crc32c=(\\w+)\\s*");
 
     /** The content of all three files. */
     record Proofs(Optional<Outdated> outdated, Optional<KnownRecovery> recovery, BindingProof binding) {
