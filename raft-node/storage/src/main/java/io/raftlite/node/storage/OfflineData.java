@@ -5,8 +5,6 @@ import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
-import io.raftlite.bootstrap.BindingProof;
-import io.raftlite.bootstrap.KnownRecovery;
 import io.raftlite.replica.DurableState;
 import io.raftlite.version.SnapshotHead;
 import io.raftlite.version.VersionEntry;
@@ -330,16 +328,9 @@ public final class OfflineData implements AutoCloseable {
 
     /** See {@link DirectoryRecovery#reinstate}. */
     boolean reinstate() throws IOException {
-        Optional<KnownRecovery> proof = OutdatedFile.readRecovery(files).filter(known -> !known.isOverruled());
-        BindingProof binding = OutdatedFile.readBinding(files, identity.cluster());
-        if (proof.isPresent()) {
-            OutdatedFile.writeRecovery(files, proof.map(KnownRecovery::overruled));
-        }
-        if (binding.binds()) {
-            OutdatedFile.writeBinding(files, identity.cluster(), binding.reinstated());
-        }
+        boolean hadProof = OutdatedFile.reinstate(files, identity.cluster());
         OwnerOnlyFiles.keepOwner(directory);
-        return proof.isPresent() || binding.binds();
+        return hadProof;
     }
 
     @Override

@@ -87,6 +87,21 @@ final class OutdatedFile {
         writeLine(disk, BINDING, Optional.of("cluster=" + cluster + " proof=" + proof.encode()));
     }
 
+    /** See {@link DirectoryRecovery#reinstate}. */
+    static boolean reinstate(Disk disk, String cluster) throws IOException {
+        Optional<KnownRecovery> proof = readRecovery(disk).filter(known -> !known.isOverruled());
+        BindingProof binding = readBinding(disk, cluster);
+        if (proof.isPresent()) {
+            writeRecovery(disk, proof.map(KnownRecovery::overruled));
+        }
+        if (binding.binds()) {
+            writeBinding(disk, cluster, binding.reinstated());
+        }
+        // An interrupted call may have renamed a file without an fsync.
+        disk.fsyncDirectory();
+        return proof.isPresent() || binding.binds();
+    }
+
     /** Replaces or deletes a file atomically. */
     private static void writeLine(Disk disk, String name, Optional<String> text) throws IOException {
         if (text.isPresent()) {
