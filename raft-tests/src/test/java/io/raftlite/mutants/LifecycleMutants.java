@@ -11,21 +11,21 @@ final class LifecycleMutants {
 
     /** Seeds that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time: the search goes on from 1. */
     private static final Map<String, Long> KNOWN_SEEDS = Map.ofEntries(
-            Map.entry("a node moves its copy aside without a bar", 79L),
+            Map.entry("a node moves its copy aside without a bar", 22L),
             Map.entry("a node that must wait for all founders takes a majority", 38L),
             Map.entry("a wiped founder ignores the calls of its members", 80L),
             Map.entry("a wiped sole founder keeps its second cluster", 745L),
             Map.entry("a late founder founds its group again with a joiner's vote", 1857L),
             Map.entry("a founder that is added again founds its group again", 139L),
-            Map.entry("a delete ignores the id of its target", 66L),
+            Map.entry("a delete ignores the id of its target", 13L),
             Map.entry("a create ignores later deletes", 518L),
             Map.entry("the catalog ignores the names of fixed groups", 179L),
             Map.entry("a removed node keeps its deleted groups", 59L),
             Map.entry("a name is used again while its deleted group may serve", 221L),
             Map.entry("a report brings a deleted group back", 221L),
             Map.entry("a lost majority returns without asking", 106L),
-            Map.entry("a stored plan does not isolate its survivor", 101L),
-            Map.entry("a survivor does not ask the lost nodes again", 64L),
+            Map.entry("a stored plan does not isolate its survivor", 109L),
+            Map.entry("a survivor does not ask the lost nodes again", 43L),
             Map.entry("a majority of the survivors elects the first leader", 413L),
             Map.entry("a recovery ignores a move that only the catalog knows", 305L),
             Map.entry("wiped founders of several voters go on", 193L),
@@ -42,6 +42,12 @@ final class LifecycleMutants {
             Map.entry("a command that a restore has undone gets its first result", 61L),
             Map.entry("a delete is done while a quorum has its data", 114L),
             Map.entry("a repair keeps what the leader knew of the old disk", 22L),
+            Map.entry("a recovered directory does not ask the members that it left out", 47L),
+            Map.entry("a restart lifts the hold of a recovery", 47L),
+            Map.entry("a lost majority with a leader overrules every proof", 16L),
+            Map.entry("old members do not forward a proof", 16L),
+            Map.entry("a restart makes a stored proof overrulable", 16L),
+            Map.entry("a reinstatement outranks later recoveries", 7L),
             Map.entry("a second plan keeps the orders of the first", 109L));
 
     private LifecycleMutants() {}
@@ -200,9 +206,51 @@ final class LifecycleMutants {
                 of(
                         "a survivor does not ask the lost nodes again",
                         "node/recovery/PlanApplier.java",
-                        "if (decision.action() == Reason.Action.WAIT) {",
-                        "if (decision == null) {",
+                        "isHeld(group, data, order.get(), staged.lost())",
+                        "false",
                         "a plan stays true"),
+                of(
+                        "a recovered directory does not ask the members that it left out",
+                        "node/recovery/PlanApplier.java",
+                        "isHeld(group, data, applied, lost)",
+                        "false",
+                        "a drill never touches production"),
+                of(
+                        "a restart lifts the hold of a recovery",
+                        "node/recovery/PlanApplier.java",
+                        "HoldFile.write(group.data(), hold.get().reason());",
+                        "",
+                        "a drill never touches production"),
+                of(
+                        "a marked drill keeps the addresses of the old members",
+                        "node/recovery/NodeRecovery.java",
+                        "drill.get().separate(group, data)",
+                        "Optional.empty()",
+                        "a drill never touches production"),
+                of(
+                        "a lost majority with a leader overrules every proof",
+                        "bootstrap/RecoveryGuard.java",
+                        "binding = binding.merge(proof);",
+                        "",
+                        "a split ends"),
+                of(
+                        "old members do not forward a proof",
+                        "bootstrap/RecoveryGuard.java",
+                        "public void onProof(BindingProof proof) {",
+                        "public void onProof(BindingProof proof) { if (proof.binds()) { return; }",
+                        "a split ends"),
+                of(
+                        "a restart makes a stored proof overrulable",
+                        "bootstrap/RecoveryGuard.java",
+                        "storedProof.binds() && !isLeftBehind()",
+                        "storedProof.binds()",
+                        "a split ends"),
+                of(
+                        "a reinstatement outranks later recoveries",
+                        "bootstrap/BindingProof.java",
+                        "binding().isPresent();",
+                        "survivors.stream().noneMatch(Survivor::isOutranked);",
+                        "a split ends"),
                 of(
                         "a second plan keeps the orders of the first",
                         "node/recovery/RecoveryCoordinator.java",

@@ -135,12 +135,19 @@ enum LifecycleExcuse {
     LOST_NODES_OUT_OF_REACH,
 
     /**
-     * Since its start, a lost node could not always ask a recovered member whose disk it has recorded.
+     * A lost member has not been connected to a recovered member whose disk it has recorded, neither since its start nor for 15 s; if it
+     * may be quiescent, for 75 s.
      *
-     * <p>Excused: it leads the old log, and so may its members from then on. Still checked: no other lost node becomes the first
-     * leader.
+     * <p>Excused: it leads the old log, and acknowledges writes. Still checked: it stops after that contact, and for good.
      */
     SURVIVORS_OUT_OF_REACH,
+
+    /**
+     * A drill without the mark runs at its recorded address. At no start before its first leader could it ask a quorum of the old voters.
+     *
+     * <p>Excused: it serves, and stops production. Still checked: all of a real recovery, and {@code reinstate} brings production back.
+     */
+    PRODUCTION_OUT_OF_REACH,
 
     /**
      * Lost nodes have come back with their data after a recovery, have elected a leader out of the survivors' reach, and an empty

@@ -61,6 +61,9 @@ final class LifecycleHost implements SimMachine {
     private SimulatedLinks links;
     private HttpHandler handler;
 
+    /** The id in its flags, which differs from that of the machine if it runs the copy of another disk. */
+    private NodeId member;
+
     /** The node in its {@code --join}; null for a founder. */
     private NodeId contact;
 
@@ -89,6 +92,7 @@ final class LifecycleHost implements SimMachine {
 
     LifecycleHost(NodeId id, LifecycleRun run, Lots random) {
         this.id = id;
+        this.member = id;
         this.run = run;
         this.random = random;
         this.clock = new SimClock(run.eventQueue()::now);
@@ -113,6 +117,10 @@ final class LifecycleHost implements SimMachine {
     /** Returns whether the service is enabled, so that the node runs or will run. */
     boolean isInstalled() {
         return isInstalled;
+    }
+
+    NodeId member() {
+        return member;
     }
 
     NodeId contact() {
@@ -452,6 +460,15 @@ final class LifecycleHost implements SimMachine {
         startIn(random.between(0, 2 * SECOND));
     }
 
+    /** Gives a stopped machine the disk and the flags of an image, without notifying {@link LifecycleChecker}. */
+    void takeDisk(MachineImage image) {
+        note(() -> "gets the disk of " + image.host().id + " from " + image.nanos() / FaultContext.MILLI + " ms");
+        volume = image.volume().copy(random.next(), this::syncing);
+        contact = image.contact();
+        member = image.host().id;
+        isInstalled = true;
+    }
+
     /** Ends the process, moves a directory out of its reach, and starts it again. */
     void moveAside(Path directory) {
         if (directory.equals(MemoryVolume.DATA)) {
@@ -726,6 +743,10 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public void afterEvent() {
+        if (program != null && run.splitChecker().isPresent()) {
+            program.observe(run.splitChecker().get());
+            return;
+        }
         if (program != null) {
             program.observeLostCopies();
         }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Injects the faults of a {@link LifecycleRun}: at random times, and in the moments after an election, a start or a request. */
@@ -159,11 +160,12 @@ final class LifecycleNemesis {
                 run.settings().faultsNanos() - now());
         endsNanos.add(now() + nanos);
         run.count("fault " + fault);
-        host.note(() -> "gets the fault " + fault + " for " + nanos / MILLI + " ms");
         inject(fault, host, copy, nanos);
     }
 
-    private void inject(Fault fault, LifecycleHost host, GroupCopy copy, long nanos) {
+    /** @param copy only a shift needs one */
+    void inject(Fault fault, LifecycleHost host, GroupCopy copy, long nanos) {
+        host.note(() -> "gets the fault " + fault + " for " + nanos / MILLI + " ms");
         MemoryVolume volume = host.volume();
         switch (fault) {
             case CRASH, ABSENCE -> host.crash(nanos);
@@ -270,6 +272,34 @@ final class LifecycleNemesis {
                     cut(inside.id(), outside.id(), nanos);
                     cut(outside.id(), inside.id(), nanos);
                 }
+            }
+        }
+    }
+
+    /** Cuts the links between two sets of nodes until {@link #connect}. */
+    void separate(List<LifecycleHost> some, List<LifecycleHost> others) {
+        forEachDirection(some, others, (from, to) -> {
+            run.note(() -> from + " loses its link to " + to);
+            cutUntilNanos.put(List.of(from, to), Long.MAX_VALUE);
+            run.network().cut(from, to);
+        });
+    }
+
+    void connect(List<LifecycleHost> some, List<LifecycleHost> others) {
+        forEachDirection(some, others, (from, to) -> {
+            run.note(() -> from + " has its link to " + to + " again");
+            cutUntilNanos.remove(List.of(from, to));
+            run.network().heal(from, to);
+            run.reachability().disturb(from, to, 0);
+        });
+    }
+
+    private static void forEachDirection(
+            List<LifecycleHost> some, List<LifecycleHost> others, BiConsumer<NodeId, NodeId> action) {
+        for (LifecycleHost one : some) {
+            for (LifecycleHost other : others) {
+                action.accept(one.id(), other.id());
+                action.accept(other.id(), one.id());
             }
         }
     }

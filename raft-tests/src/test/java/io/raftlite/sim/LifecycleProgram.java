@@ -49,6 +49,7 @@ final class LifecycleProgram {
     /** Null until the node has started. */
     private Runnable closer;
 
+    private long startedNanos;
     private boolean isClosing;
 
     LifecycleProgram(LifecycleRun run, LifecycleHost host) {
@@ -66,7 +67,7 @@ final class LifecycleProgram {
                 groups = Map.of(PLAIN, NodeInternals.group(own));
                 return api;
             });
-            closer = node::close;
+            started(node::close);
             return;
         }
         RaftGroups node = RaftGroups.builder(config())
@@ -83,18 +84,24 @@ final class LifecycleProgram {
                     return api;
                 })
                 .start();
-        closer = node::close;
-        if (settings.fixedNodes().contains(host.id().value())
+        started(node::close);
+        if (settings.fixedNodes().contains(host.member().value())
                 && run.eventQueue().now() >= settings.fixedFromNanos()) {
             startFixed(node, 2 * SECOND);
         }
+    }
+
+    private void started(Runnable close) {
+        closer = close;
+        startedNanos = run.eventQueue().now();
     }
 
     private NodeConfig config() throws NodeException {
         LifecycleSettings settings = run.settings();
         Map<String, URI> founders = new TreeMap<>();
         settings.founderIds().forEach(id -> founders.put(id, SimSockets.address(NodeId.of(id))));
-        String id = host.id().value();
+        String id = host.member().value();
+        founders.replace(id, SimSockets.address(host.id()));
         NodeConfig.Builder builder = host.contact() == null
                 ? NodeConfig.builder("raft", id, founders)
                 : NodeConfig.joining(id, SimSockets.address(host.id()), SimSockets.address(host.contact()));
@@ -107,7 +114,7 @@ final class LifecycleProgram {
         }
         return builder.data(MemoryVolume.DATA)
                 .bootstrap(settings.bootstrap())
-                .zone(run.placement().zone(host.id()))
+                .zone(run.placement().zone(host.member()))
                 .electionTimeout(settings.electionTimeout())
                 .heartbeat(settings.electionTimeout().dividedBy(3))
                 .snapshotBytes(settings.snapshotBytes())
@@ -151,7 +158,10 @@ final class LifecycleProgram {
             }
             if (!own.hasEnded()) {
                 // The node would catch the violation.
-                run.eventQueue().in(0, () -> run.checker().data().applied(host, step));
+                run.eventQueue().in(0, () -> run.splitChecker()
+                        .ifPresentOrElse(
+                                split -> split.applied(host, step),
+                                () -> run.checker().data().applied(host, step)));
             }
         });
         machines.put(name, list);
@@ -161,6 +171,11 @@ final class LifecycleProgram {
 
     boolean hasVersions() {
         return versions.isPresent();
+    }
+
+    /** Returns when the start has returned. */
+    long startedNanos() {
+        return startedNanos;
     }
 
     boolean hasStarted() {
@@ -189,6 +204,16 @@ final class LifecycleProgram {
                 .map(RunningGroup::node)
                 .anyMatch(
                         node -> !node.isStopping() && NodeInternals.status(node).isLeader());
+    }
+
+    boolean runs(GroupHistory group) {
+        return !isClosing && groups.containsKey(group.name);
+    }
+
+    /** Returns whether this process knows the leader of a group. */
+    boolean hasLeader(GroupHistory group) {
+        RunningGroup own = groups.get(group.name);
+        return own != null && !NodeInternals.status(own.node()).leader().isNone();
     }
 
     /** Returns the cluster id with which a plain node has begun, once it has opened its directory. */
@@ -232,6 +257,17 @@ final class LifecycleProgram {
             catalog = state;
             run.checker().catalogs().applied(own, state);
         }
+    }
+
+    /** Shows the checker of a split the status of each group. */
+    void observe(SplitChecker checker) {
+        groups.forEach((name, group) -> {
+            if (group.node().isStopping()) {
+                observeHalt(group.node());
+            }
+            // A group may still be elected while it stops.
+            checker.observe(host, name, NodeInternals.status(group.node()));
+        });
     }
 
     /** Shows the checker the leaders among the copies that a recovery has given up. */

@@ -427,12 +427,7 @@ final class LifecycleRecovery {
         }
         if (!reply.isOk()) {
             giveUpCondemned();
-            // The survivors may know other nodes than the operator does.
-            LifecycleSettings.IDS.stream()
-                    .filter(id ->
-                            !survivors.contains(NodeId.of(id)) && reply.text().contains(id + " does not respond"))
-                    .forEach(calledLost::add);
-            calledLost.removeIf(id -> isUnknown(id, reply));
+            correctLost(calledLost, survivors, reply);
             return !run.hasFaults() && knowsNoPlan(reply);
         }
         reply.json().getAsJsonArray("restart").forEach(node -> staged.add(NodeId.of(node.getAsString())));
@@ -498,8 +493,12 @@ final class LifecycleRecovery {
         return random.oneOf(byKnown.lastEntry().getValue());
     }
 
-    private static boolean isUnknown(String node, SimHttp.Reply reply) {
-        return reply.text().contains(node + "' is not one of");
+    /** Changes {@code --lost} as a refusal says, because the survivors may know other nodes than the operator does. */
+    static void correctLost(Set<String> lost, List<NodeId> survivors, SimHttp.Reply reply) {
+        LifecycleSettings.IDS.stream()
+                .filter(id -> !survivors.contains(NodeId.of(id)) && reply.text().contains(id + " does not respond"))
+                .forEach(lost::add);
+        lost.removeIf(id -> reply.text().contains(id + "' is not one of"));
     }
 
     private void interrupt(LifecycleHost host) {

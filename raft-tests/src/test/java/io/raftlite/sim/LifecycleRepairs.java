@@ -131,7 +131,7 @@ final class LifecycleRepairs {
     }
 
     /** Records the members of the cluster at rest, and returns whether repairs can keep them. */
-    private boolean awaitOrdinaryRest(LifecycleDoctor doctor) {
+    boolean awaitOrdinaryRest(LifecycleDoctor doctor) {
         if (!awaitOperators(doctor)) {
             return false;
         }

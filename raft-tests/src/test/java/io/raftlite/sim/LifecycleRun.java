@@ -8,9 +8,11 @@ import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -42,6 +44,7 @@ final class LifecycleRun implements SimWorld {
     private final Reachability reachability = new Reachability(this);
     private final LifecycleChecker checker = new LifecycleChecker(this);
     private final Map<String, Long> counts = new TreeMap<>();
+    private final Set<LifecycleExcuse> usedExcuses = EnumSet.noneOf(LifecycleExcuse.class);
     private final List<Event> events = new ArrayList<>();
     private final SimNetwork network;
     private final SimSockets sockets;
@@ -55,6 +58,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleRepairs repairs;
     private final LifecycleRollbacks rollbacks;
     private final LifecycleReleases releases;
+    private final LifecycleSplits splits;
     private final LateSenders lateSenders;
     private final OperatorMachine operatorMachine;
     private final Lots random;
@@ -87,6 +91,7 @@ final class LifecycleRun implements SimWorld {
         this.operatorMachine = new OperatorMachine(this, new Lots(seed, "admin"));
         this.placement = new LifecyclePlacement(this, new Lots(seed, "planner"));
         this.rollbacks = new LifecycleRollbacks(this, workload, new Lots(seed, "rollbacks"));
+        this.splits = new LifecycleSplits(this, new Lots(seed, "splits"));
         this.repairs = new LifecycleRepairs(this, workload, new Lots(seed, "repairs"));
         this.lateSenders = new LateSenders(this, new Lots(seed, "late"));
         for (String id : LifecycleSettings.IDS) {
@@ -111,6 +116,9 @@ final class LifecycleRun implements SimWorld {
                     }
                     checkLiveness();
                     hosts.values().forEach(checker::requireTrash);
+                    if (!settings.isEveryday() && isSound()) {
+                        splits.execute();
+                    }
                 })
                 .filter(cause -> !(cause instanceof ClusterSplit));
         counts.put("runs", 1L);
@@ -120,6 +128,13 @@ final class LifecycleRun implements SimWorld {
         counts.put("blocked tasks", threads.blocks());
         counts.put("simulated seconds", eventQueue.now() / SECOND);
         return failure;
+    }
+
+    /** Returns whether the cluster has come to rest, and no repair has given up a group since. */
+    private boolean isSound() {
+        return counts.containsKey(LifecycleSituation.CLUSTER_AT_REST.name())
+                && !usedExcuses.contains(LifecycleExcuse.NO_INTACT_QUORUM)
+                && checker.groups().stream().noneMatch(group -> group.hasUnnoticedOldCopy);
     }
 
     private void endProcesses() {
@@ -202,8 +217,10 @@ final class LifecycleRun implements SimWorld {
     }
 
     private void tick() {
-        checker.tick();
-        rollbacks.tick();
+        splitChecker().ifPresentOrElse(SplitChecker::tick, () -> {
+            checker.tick();
+            rollbacks.tick();
+        });
         eventQueue.in(SECOND, this::tick);
     }
 
@@ -306,6 +323,7 @@ final class LifecycleRun implements SimWorld {
             return false;
         }
         if (applies) {
+            usedExcuses.add(excuse);
             counts.put("excuse " + excuse + " with " + settings.bootstrap(), 1L);
         }
         return applies;
@@ -315,6 +333,16 @@ final class LifecycleRun implements SimWorld {
     void endAfterSplit() {
         excuse(LifecycleExcuse.LOST_NODES_OUT_OF_REACH, true);
         throw new ClusterSplit();
+    }
+
+    /** Returns the checker that has replaced {@link #checker} for the last phase, if that has begun. */
+    Optional<SplitChecker> splitChecker() {
+        return splits.checker();
+    }
+
+    /** Adds a machine beside those that the operators use. */
+    LifecycleHost addHost(NodeId id, Lots own) {
+        return hosts.computeIfAbsent(id, none -> new LifecycleHost(id, this, own));
     }
 
     OperatorMachine operatorMachine() {

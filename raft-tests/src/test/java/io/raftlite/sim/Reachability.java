@@ -28,7 +28,7 @@ final class Reachability {
 
     /** Returns for how long {@code callee} has served without a break, and no fault was between the two; 0 or less if it does not. */
     long servingNanos(LifecycleHost caller, LifecycleHost callee) {
-        if (!callee.isAwake() || callee.program().isClosing()) {
+        if (!callee.isAwake() || callee.program().isClosing() || run.network().isCut(caller.id(), callee.id())) {
             return 0;
         }
         NodeId from = caller.id();

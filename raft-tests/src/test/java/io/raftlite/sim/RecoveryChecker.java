@@ -40,7 +40,7 @@ final class RecoveryChecker {
     /** Since when each copy has had a configuration from after its last recovery. */
     private final Map<GroupCopy, Long> continuedNanos = new HashMap<>();
 
-    /** The groups whose lost members have had a leader again. From then on, they cannot tell the recovery from a drill. */
+    /** The groups whose lost members have had a leader again. An empty node may have joined them. */
     private final Set<GroupHistory> resumed = new HashSet<>();
 
     /** Whether an operator was told that a later plan has replaced the overtaken one. */
@@ -194,21 +194,21 @@ final class RecoveryChecker {
                 !couldAsk, copy.group, "a survivor applies its plan beside a lost node that was recovered", copy);
     }
 
-    /** Checks a lost copy that leads again. It must not, if it could have asked a recovered member ever since its start. */
+    /** Checks a lost copy that leads again. It must not, if it could have asked a recovered member ever since its start, or for long enough. */
     void leadsAfterLoss(GroupCopy lost, Status status) {
         GroupHistory group = lost.group;
-        if (status.configuration().recoveries() >= group.committed.recoveries()) {
-            resumed.add(group);
-        } else if (resumed.add(group)) {
+        resumed.add(group);
+        if (status.configuration().recoveries() < group.committed.recoveries()) {
             boolean couldAsk =
                     group.copies.stream().anyMatch(survivor -> couldAsk(lost.host, status.configuration(), survivor));
-            checker.require(!couldAsk, group, "a lost majority elects a leader beside the recovered cluster", lost);
+            checker.require(!couldAsk, group, "a lost majority has a leader beside the recovered cluster", lost);
             run.excuse(LifecycleExcuse.SURVIVORS_OUT_OF_REACH, true);
         }
     }
 
     private boolean couldAsk(LifecycleHost asker, Configuration members, GroupCopy survivor) {
-        long startNanos = run.eventQueue().now() - asker.uptimeNanos();
+        long nanos = Math.min(asker.uptimeNanos(), SplitChecker.QUIESCENT_NANOS);
+        long startNanos = run.eventQueue().now() - nanos;
         return survivor.isKept()
                 && survivor.isCurrent()
                 && survivor.runs()
@@ -217,7 +217,7 @@ final class RecoveryChecker {
                         .isPresent()
                 && survivor.runsSinceNanos < startNanos
                 && continuedNanos.getOrDefault(survivor, Long.MAX_VALUE) < startNanos
-                && run.reachability().servingNanos(asker, survivor.host) > asker.uptimeNanos();
+                && run.reachability().servingNanos(asker, survivor.host) > nanos;
     }
 
     /** Returns whether the lost members of a group have had a leader again. */

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import okhttp3.Call;
@@ -120,6 +121,24 @@ final class SimHttp {
 
     /** Executes a call of a node's HTTP client; blocks. */
     Response execute(LifecycleHost sender, Call call) throws IOException {
+        return intercept(sender, call, ((RealCall) call).getClient().interceptors());
+    }
+
+    /** Runs the application interceptors, which may refuse a request. Without TLS, none changes it. */
+    private Response intercept(LifecycleHost sender, Call call, List<Interceptor> left) throws IOException {
+        return left.isEmpty()
+                ? connect(sender, call)
+                : left.get(0).intercept(chain(call, () -> intercept(sender, call, left.subList(1, left.size()))));
+    }
+
+    private static Interceptor.Chain chain(Call call, Callable<Response> proceed) {
+        return (Interceptor.Chain) Proxy.newProxyInstance(
+                SimHttp.class.getClassLoader(),
+                new Class<?>[] {Interceptor.Chain.class},
+                (proxy, method, arguments) -> method.getName().equals("request") ? call.request() : proceed.call());
+    }
+
+    private Response connect(LifecycleHost sender, Call call) throws IOException {
         Request request = call.request();
         OkHttpClient client = ((RealCall) call).getClient();
         NodeId to = SimSockets.node(request.url().host());
@@ -133,12 +152,7 @@ final class SimHttp {
         }
         // The first interceptor only sets an option of the socket. The second one learns that the request is being
         // sent.
-        Interceptor.Chain chain = (Interceptor.Chain) Proxy.newProxyInstance(
-                SimHttp.class.getClassLoader(),
-                new Class<?>[] {Interceptor.Chain.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("request") ? request : exchange(sender, to, call, client));
-        return client.networkInterceptors().get(1).intercept(chain);
+        return client.networkInterceptors().get(1).intercept(chain(call, () -> exchange(sender, to, call, client)));
     }
 
     private Response exchange(LifecycleHost sender, NodeId to, Call call, OkHttpClient client) throws IOException {

@@ -29,6 +29,9 @@ final class SimSockets {
     private final List<Connection> connections = new ArrayList<>();
     private final Map<Direction, End> firewalls = new HashMap<>();
 
+    /** The violation to report if a node tries to connect to another one. */
+    private final Map<NodeId, String> forbidden = new HashMap<>();
+
     SimSockets(SimWorld world, Lots random) {
         this.world = world;
         this.random = random;
@@ -49,6 +52,10 @@ final class SimSockets {
 
     /** Returns why a new connection would fail now; empty if it would be accepted. */
     Optional<End> failure(NodeId opener, NodeId acceptor) {
+        if (forbidden.containsKey(opener) && !opener.equals(acceptor)) {
+            throw SimJvm.fail(
+                    new SimulationException(forbidden.get(opener) + ": " + acceptor, new Throwable("the caller")));
+        }
         End firewall = firewalls.get(new Direction(opener, acceptor));
         SimMachine host = world.host(acceptor);
         if (firewall == End.TIMEOUT
@@ -153,6 +160,11 @@ final class SimSockets {
      */
     void block(NodeId opener, NodeId acceptor, boolean isSilent) {
         firewalls.put(new Direction(opener, acceptor), isSilent ? End.TIMEOUT : End.REFUSED);
+    }
+
+    /** Fails the run if a node tries to connect to any other. */
+    void forbid(NodeId opener, String violation) {
+        forbidden.put(opener, violation);
     }
 
     void unblock(NodeId opener, NodeId acceptor) {

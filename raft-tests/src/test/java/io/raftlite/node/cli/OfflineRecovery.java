@@ -7,10 +7,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Runs {@code raft-node recover} on the disk of a simulated machine. */
+/** Runs {@code raft-node recover} and {@code reinstate} on the disk of a simulated machine. */
 public final class OfflineRecovery {
+    private interface Command {
+        int run(PrintWriter out) throws IOException;
+    }
+
     private OfflineRecovery() {}
 
     /** Replaces {@link LogSetup#apply}, which changes the logging of the whole test. */
@@ -20,11 +25,13 @@ public final class OfflineRecovery {
 
     /** Returns whether the command has succeeded or was refused, so that a repetition would change nothing. */
     public static boolean run(String members, Consumer<String> lines) {
+        return run(lines, out -> RecoverCommand.run(parse(RecoverCommand.spec(), "--members", members, "--yes"), out));
+    }
+
+    private static boolean run(Consumer<String> lines, Command command) {
         StringWriter text = new StringWriter();
         try {
-            CommandLine.ParseResult parsed = new CommandLine(RecoverCommand.spec())
-                    .parseArgs("--members", members, "--data", MemoryVolume.DATA.toString(), "--yes");
-            return RecoverCommand.run(parsed, new PrintWriter(text)) == CommandLine.ExitCode.OK;
+            return command.run(new PrintWriter(text)) == CommandLine.ExitCode.OK;
         } catch (IOException | IllegalArgumentException failure) {
             text.append(failure.toString());
             return failure instanceof IllegalArgumentException;
@@ -33,11 +40,29 @@ public final class OfflineRecovery {
         }
     }
 
+    private static CommandLine.ParseResult parse(CommandLine.Model.CommandSpec spec, String... flags) {
+        return new CommandLine(spec)
+                .parseArgs(Stream.concat(Stream.of(flags), Stream.of("--data", MemoryVolume.DATA.toString()))
+                        .toArray(String[]::new));
+    }
+
+    /** Like {@link #run(String, Consumer)}, with {@code --drill}. */
+    public static boolean drill(String member, Consumer<String> lines) {
+        return run(
+                lines,
+                out -> RecoverCommand.run(parse(RecoverCommand.spec(), "--members", member, "--drill", "--yes"), out));
+    }
+
     /** Makes the node of a real directory the only member. */
     public static void recoverAlone(String id, Path data) throws IOException {
         RecoverCommand.run(
                 new CommandLine(RecoverCommand.spec()).parseArgs("--members", id, "--data", data.toString(), "--yes"),
                 new PrintWriter(new StringWriter()));
+    }
+
+    /** Like {@link #run(String, Consumer)}, for {@code raft-node reinstate}. */
+    public static boolean reinstate(Consumer<String> lines) {
+        return run(lines, out -> ReinstateCommand.run(parse(ReinstateCommand.spec()), out));
     }
 
     /** Runs {@code raft-node reinstate} on a real directory. */
