@@ -505,9 +505,17 @@ final class LifecycleHost implements SimMachine {
 
     /** Lost nodes that come back with their majority are another cluster, which a new node would join. */
     private void replaceLostContact() {
-        if (contact != null && run.host(contact).isLost) {
+        if (contact != null && (run.host(contact).isLost || run.host(contact).isRemovedWithSecondLog())) {
             contact = run.operator().anyNodeBut(id);
         }
+    }
+
+    /** A removed sole founder may begin another cluster after the faults, when no operator retires second logs any more. */
+    private boolean isRemovedWithSecondLog() {
+        GroupHistory root = run.checker().root();
+        return !run.hasFaults()
+                && run.checker().isRemoved(id)
+                && root.copyAt(id).filter(copy -> !root.isOfFirstLog(copy)).isPresent();
     }
 
     /** Takes the machine out of service, and wipes its disk. */
