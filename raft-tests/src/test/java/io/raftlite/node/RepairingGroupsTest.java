@@ -90,6 +90,24 @@ class RepairingGroupsTest {
     }
 
     @Test
+    void a_member_with_a_damaged_group_id_keeps_its_copy() throws Exception {
+        Path file = directory.resolve("C/groups/all/group");
+        Files.writeString(file, Files.readString(file).replaceFirst("id=.", "id=X"));
+        start("C", "C");
+        // A copy that hears from a leader stays in any case.
+        await().atMost(WAIT).until(() -> nodes.get("C").find("all").isEmpty());
+
+        try (RaftClient atC = RaftClient.builder()
+                .endpoints(List.of(nodes.addresses().get("C")))
+                .timeout(WAIT)
+                .build()) {
+            assertThatThrownBy(() -> atC.admin().pruneGroup("all", "C"))
+                    .hasMessageContaining("C is a member of the group all");
+        }
+        assertThat(file).exists();
+    }
+
+    @Test
     void a_damaged_shared_log_takes_all_groups_with_it() throws IOException {
         Path shared = directory.resolve("C/shared-log");
         try (Stream<Path> files = Files.list(shared)) {

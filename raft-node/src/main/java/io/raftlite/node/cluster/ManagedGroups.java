@@ -77,7 +77,12 @@ public final class ManagedGroups implements LocalGroups {
     /** Shorter than the timeout of a call that a follower has forwarded. */
     private static final Duration OLD_DATA_TIMEOUT = Duration.ofSeconds(3);
 
-    private record Known(GroupFile file, String cluster) {}
+    private record Known(GroupFile file, String cluster) {
+        /** The id in the file may be damaged. The cluster id has a checksum, and no other group has the same one. */
+        boolean isCopyOf(GroupEntry group) {
+            return group.id().equals(file.id()) || group.members().cluster().equals(cluster);
+        }
+    }
 
     /** A backup with which a group is to start here. */
     record Offer(InitialBackup backup, CompletableFuture<Boolean> started) {}
@@ -407,7 +412,7 @@ public final class ManagedGroups implements LocalGroups {
     boolean isListed(Catalog.State state, String name) {
         Known copy = known.get(name);
         return state.group(name)
-                .filter(group -> copy == null || group.id().equals(copy.file.id()))
+                .filter(group -> copy == null || copy.isCopyOf(group))
                 .filter(group -> group.members().has(catalog.status().self().value()))
                 .isPresent();
     }
