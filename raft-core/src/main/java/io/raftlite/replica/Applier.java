@@ -113,6 +113,9 @@ final class Applier {
             if (entry.index() != appliedIndex + 1) {
                 throw new IllegalStateException("broken invariant: " + entry + " is applied behind " + appliedIndex);
             }
+            if (RecentKeys.isJump(entry)) {
+                sessions.restored(sessions.lastRestore().postponed(entry.timeMillis() - timeMillis));
+            }
             timeMillis = entry.timeMillis();
             sessions.expire(timeMillis);
             CompletableFuture<Applied> future = waiting.get(i);

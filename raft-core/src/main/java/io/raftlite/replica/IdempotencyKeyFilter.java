@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Decides at the leader whether a command with an idempotency key enters the log.
  *
- * <p>{@link Sessions} forgets a key after 100,000 newer ones, or earlier when memory runs short. That rule cannot
+ * <p>{@link Sessions} forgets a key after 100,000 newer ones, or earlier when memory runs short or the log time jumps. That rule cannot
  * change, because members of every version must apply an entry alike. A second entry with a forgotten key would be
  * applied again, by every member. So the leader appends none for as long as a key is promised to be remembered:
  *
@@ -81,7 +81,12 @@ final class IdempotencyKeyFilter {
 
     /** Records entries that the state machine gets, so they are committed. */
     void applying(List<Entry> entries) {
+        long previousMillis = knownMillis;
         for (Entry entry : entries) {
+            if (RecentKeys.isJump(entry)) {
+                recent.postpone(entry.timeMillis() - previousMillis);
+            }
+            previousMillis = entry.timeMillis();
             if (entry.type() == Entry.Type.KEYED_COMMAND) {
                 KeyHash key = KeyHash.of(entry);
                 if (Origin.Keyed.isOwned(entry.payload())) {

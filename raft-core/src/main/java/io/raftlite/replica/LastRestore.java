@@ -37,6 +37,11 @@ record LastRestore(long index, long timeMillis, long keptAfter, long keptUpTo) {
         return new LastRestore(at, atMillis, keptAfter, backupIndex <= keptUpTo ? backupIndex : 0);
     }
 
+    /** Keeps {@link #correct} in step with {@link RecentKeys#postpone}. */
+    LastRestore postponed(long millis) {
+        return index == 0 ? this : new LastRestore(index, timeMillis + millis, keptAfter, keptUpTo);
+    }
+
     /** Throws {@link Rejected} if this restore may have undone a command. */
     void requireAfter(EntryId command) {
         boolean isKept = command.index() > keptAfter && command.index() <= keptUpTo;

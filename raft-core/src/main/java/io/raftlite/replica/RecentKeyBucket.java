@@ -38,7 +38,13 @@ final class RecentKeyBucket {
     }
 
     RecentKeyBucket copy() {
-        return new RecentKeyBucket(firstMillis, lastMillis, table.clone(), size, new HashMap<>(clients));
+        return postponed(0);
+    }
+
+    /** Returns a copy whose commands count as {@code millis} later. */
+    RecentKeyBucket postponed(long millis) {
+        return new RecentKeyBucket(
+                firstMillis + millis, lastMillis + millis, table.clone(), size, new HashMap<>(clients));
     }
 
     long firstMillis() {

@@ -1,5 +1,6 @@
 package io.raftlite.replica;
 
+import io.raftlite.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -96,6 +97,21 @@ final class RecentKeys {
     void expire(long timeMillis) {
         while (!buckets.isEmpty() && buckets.getFirst().lastMillis() + PROMISED_MILLIS < timeMillis) {
             forgetOldest();
+        }
+    }
+
+    /**
+     * Returns whether an entry announces a jump of the log; no other no-op has a payload. Its time may be that of a backup, so the
+     * log time since the previous entry says nothing about the age of a key.
+     */
+    static boolean isJump(Entry entry) {
+        return entry.type() == Entry.Type.NO_OP && entry.sizeBytes() > Entry.OVERHEAD_BYTES;
+    }
+
+    /** Remembers all keys for {@code millis} longer. The buckets are replaced, because a snapshot may share them. */
+    void postpone(long millis) {
+        for (int left = buckets.size(); left > 0; left--) {
+            buckets.addLast(buckets.removeFirst().postponed(millis));
         }
     }
 

@@ -434,11 +434,20 @@ public final class Replica {
                             raft.jump(
                                     requests.add(future, null, 0, deadlineNanos())
                                             .id(),
-                                    index,
+                                    jumpTarget(index, timeMillis),
                                     timeMillis);
                         },
                         0,
                         future));
+    }
+
+    /**
+     * Returns an index that needs an announcement if the time rises, because only that keeps {@link RecentKeys} from expiring. A
+     * jump without an index stands for idle time, in which they do expire.
+     */
+    private long jumpTarget(long index, long timeMillis) {
+        long announcement = raft.status().lastIndex() + 1;
+        return index > 0 && timeMillis > raft.logTimeMillis() ? Math.max(index, announcement + 1) : index;
     }
 
     /** Returns the log time of the last entry that the state machine has got. Thread-safe. */

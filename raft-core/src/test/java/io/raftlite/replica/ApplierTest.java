@@ -86,6 +86,17 @@ class ApplierTest {
     }
 
     @Test
+    void key_from_before_a_restore_stays_doubtful_after_a_jump() {
+        RaftException seen = new RaftException.Rejected(RaftException.Rejected.Reason.ALREADY_SEEN, "it was applied");
+        restore();
+
+        apply(entry(Entry.Type.NO_OP, 2 * Sessions.IDLE_MILLIS, ByteBuffer.allocate(3 * Long.BYTES)));
+
+        assertThatThrownBy(() -> applier.storedResult(new Origin.Keyed("k"), bytes("a"), seen))
+                .satisfies(ApplierTest::isRestored);
+    }
+
+    @Test
     void snapshot_remembers_the_last_restore() throws IOException {
         Origin key = new Origin.Keyed("k");
         result(key, "a");

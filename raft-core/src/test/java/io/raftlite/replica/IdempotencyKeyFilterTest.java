@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands with idempotency keys that the replicated state does not remember as long as they are promised to be. */
 class IdempotencyKeyFilterTest {
@@ -83,6 +85,25 @@ class IdempotencyKeyFilterTest {
 
         assertThat(submit("b")).isCompleted();
         assertThat(submit("c")).isCompletedExceptionally();
+    }
+
+    /** The log is above the first of these indexes already. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 5_000_000})
+    void a_jump_of_the_log_time_does_not_age_a_key(long index) {
+        assertThat(submit("k")).isCompleted();
+        CompletableFuture<Applied> jump = new CompletableFuture<>();
+
+        alone.replica.jump(index, Duration.ofDays(400).toMillis(), jump);
+        alone.run();
+        alone.advance(PROMISED);
+
+        assertThat(jump).isCompleted();
+        assertThat(submit("a")).isCompleted();
+        assertSeen(submit("k"));
+        alone.advance(Duration.ofMillis(1));
+        assertThat(submit("b")).isCompleted();
+        assertThat(submit("k")).isCompleted();
     }
 
     private static CompletableFuture<Applied> submit(TestReplica server, Sender sender) {

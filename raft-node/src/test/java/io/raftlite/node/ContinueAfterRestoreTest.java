@@ -89,6 +89,23 @@ class ContinueAfterRestoreTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void a_key_outlasts_the_jump_to_the_time_of_a_backup_also_after_a_restart(boolean hasDatabase) throws Exception {
+        Origin key = new Origin.Keyed("payment");
+        RaftNode before = start(hasDatabase);
+        before.submit(Sum.number(50), key).get(1, MINUTES);
+        before.restore(backupOfAnotherLog());
+        stopNodes();
+
+        RaftNode follower = start(hasDatabase);
+
+        assertThatThrownBy(() -> follower.submit(Sum.number(50), key).get(1, MINUTES))
+                .cause()
+                .isInstanceOfSatisfying(RaftException.Rejected.class, refusal -> assertThat(refusal.isBeforeRestore())
+                        .isTrue());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void a_command_that_a_restore_has_undone_is_refused_also_after_a_restart(boolean hasDatabase) throws Exception {
         Origin key = new Origin.Keyed("payment");
         RaftNode before = start(hasDatabase);
