@@ -26,6 +26,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
@@ -473,7 +474,7 @@ public final class ClusterAdmin {
                                 .map(NodeStatus::url))
                 .orElseThrow(() -> new Refused(
                         "no node '" + id + "' responds, or its release is older than 1.2",
-                        "no-such-node",
+                        ClientCodes.NO_SUCH_NODE,
                         Advice.SEE_STATUS));
     }
 
@@ -488,7 +489,8 @@ public final class ClusterAdmin {
     public Snapshot snapshot(String id) {
         URI node = MemberLists.find(StatusCollector.awaitStatus(cluster).nodes(), id, NodeStatus::id, NodeStatus::name)
                 .map(NodeStatus::url)
-                .orElseThrow(() -> new Refused("there is no node '" + id + "'", "no-such-node", Advice.SEE_STATUS));
+                .orElseThrow(() ->
+                        new Refused("there is no node '" + id + "'", ClientCodes.NO_SUCH_NODE, Advice.SEE_STATUS));
         var unused = cluster.call(node, ClientRequest.get(ApiRoute.STATUS.path()));
         return snapshot(cluster.call(node, ClientRequest.post(ApiRoute.SNAPSHOT.path(), new JsonObject())));
     }

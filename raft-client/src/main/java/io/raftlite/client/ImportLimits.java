@@ -9,6 +9,7 @@ import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
@@ -59,7 +60,7 @@ final class ImportLimits {
             return cluster.call(ClientRequest.get(ApiRoute.RIGHTS.path()));
         } catch (Refused refused) {
             // Nodes before release 1.6 lack the route, and a proxy may not pass it.
-            if (refused.code().equals(ErrorCodes.NO_SUCH_PATH) || refused.code().equals("no-node")) {
+            if (refused.code().equals(ErrorCodes.NO_SUCH_PATH) || refused.code().equals(ClientCodes.NO_NODE)) {
                 return new JsonObject();
             }
             throw refused;

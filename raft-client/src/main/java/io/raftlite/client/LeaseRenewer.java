@@ -5,6 +5,7 @@ import io.raftlite.client.batch.CallbackDispatcher;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.ErrorCodes;
@@ -322,7 +323,7 @@ final class LeaseRenewer {
                 }
             }
         }
-        if (!reason.code().equals(ClientFutures.CLOSED)) {
+        if (!reason.code().equals(ClientCodes.CLOSED)) {
             logger.warn("leases lost count={} reason={}", lost.size(), reason.getMessage());
         }
         // The calls that wait for a lease have callbacks, which may block too.

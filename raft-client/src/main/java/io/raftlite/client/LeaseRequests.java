@@ -7,6 +7,7 @@ import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.ApiRoute;
@@ -32,7 +33,7 @@ final class LeaseRequests {
     private static final Duration END_PAUSE = Duration.ofMillis(500);
 
     /** The codes of a refusal by a proxy, and by the client's own full queue, which a retry skips. */
-    private static final Set<String> TRANSIENT_REFUSALS = Set.of("no-node", ErrorCodes.OVERLOADED);
+    private static final Set<String> TRANSIENT_REFUSALS = Set.of(ClientCodes.NO_NODE, ErrorCodes.OVERLOADED);
 
     private final ClientContext cluster;
 

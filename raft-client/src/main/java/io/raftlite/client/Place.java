@@ -9,6 +9,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Timer;
@@ -174,7 +175,7 @@ public final class Place implements AutoCloseable {
                             + (deadline.timeout().isZero()
                                     ? ""
                                     : ", and did not release it within " + Durations.format(deadline.timeout())),
-                    "lock-held",
+                    ClientCodes.LOCK_HELD,
                     "try again later"));
         } else {
             poll();
@@ -225,7 +226,8 @@ public final class Place implements AutoCloseable {
 
     /** Like {@link #close}, but returns at once. The future completes when that method would return. */
     public CompletableFuture<?> closeAsync() {
-        leave(new Unavailable("the place was released before it was the first", "place-left", "take another place"));
+        leave(new Unavailable(
+                "the place was released before it was the first", ClientCodes.PLACE_LEFT, "take another place"));
         return Timer.OF_CLIENTS.within(cluster.timeout(), left, null);
     }
 

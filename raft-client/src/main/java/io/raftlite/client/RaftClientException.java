@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ public abstract sealed class RaftClientException extends RuntimeException {
         /** {@inheritDoc} True unless the client is closed. */
         @Override
         public boolean isRetryable() {
-            return !code().equals("closed");
+            return !code().equals(ClientCodes.CLOSED);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.text.ClientCodes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +72,7 @@ public final class TypedClient<C, R> {
             throw new RaftClientException.OutcomeUnknown(
                     "the state machine has responded, at index " + answer.index() + ", but the result cannot be read: "
                             + unreadable.getMessage(),
-                    "unreadable-result",
+                    ClientCodes.UNREADABLE_RESULT,
                     "use the types of the state machine's own version");
         }
     }

@@ -7,6 +7,7 @@ import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
@@ -145,7 +146,8 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
         try {
             return listLocks(fetch);
         } catch (InvalidCommand | Refused noStore) {
-            if (noStore.code().equals("unknown-group") || noStore.code().equals(ErrorCodes.UNAUTHORIZED)) {
+            if (noStore.code().equals(ClientCodes.UNKNOWN_GROUP)
+                    || noStore.code().equals(ErrorCodes.UNAUTHORIZED)) {
                 throw noStore;
             }
             return List.of();

@@ -4,6 +4,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.common.FutureCopies;
 import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
@@ -144,13 +145,15 @@ public final class Watch implements AutoCloseable {
             long leftMillis = deadline.left().toMillis();
             if (leftMillis <= 0) {
                 throw new Unavailable(
-                        "the watch has seen the changes up to index " + index() + ", not up to " + least, "behind", "");
+                        "the watch has seen the changes up to index " + index() + ", not up to " + least,
+                        ClientCodes.BEHIND,
+                        "");
             }
             try {
                 wait(leftMillis);
             } catch (InterruptedException interruption) {
                 Thread.currentThread().interrupt();
-                throw new Unavailable("the thread was interrupted while it waited", "interrupted", "");
+                throw new Unavailable("the thread was interrupted while it waited", ClientCodes.INTERRUPTED, "");
             }
         }
     }

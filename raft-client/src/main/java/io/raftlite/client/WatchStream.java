@@ -14,6 +14,7 @@ import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.http.SseReader;
 import io.raftlite.client.http.SseReader.Event;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class WatchStream {
     private volatile @Nullable SseReader stream;
     private volatile Watch.@Nullable Update latest;
     private volatile RaftClientException reason =
-            new Unavailable("no node has responded", "unreachable", Advice.SEE_STATUS);
+            new Unavailable("no node has responded", ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
 
     /**
      * What is known of a key that has a value.
@@ -255,7 +256,7 @@ final class WatchStream {
             warn(ofRead.code(), message, new Advice(ofRead.hint(), ofRead.hintForShell()));
         } else if (failure instanceof IOException cause
                 && policy().after(new HttpFailure(cause, false)) == Step.WARN_AND_RETRY) {
-            warn("unreachable", node + ": " + message, Advice.TRUST);
+            warn(ClientCodes.UNREACHABLE, node + ": " + message, Advice.TRUST);
         }
         pause(message);
     }
@@ -369,7 +370,8 @@ final class WatchStream {
             return;
         }
         logger.debug("watch interrupted after={} reason={}", position, failure);
-        reason = new Unavailable("no node could begin the watch in time: " + failure, "unreachable", Advice.SEE_STATUS);
+        reason = new Unavailable(
+                "no node could begin the watch in time: " + failure, ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
         LockSupport.parkNanos(policy().pause(failures++).toNanos());
     }
 

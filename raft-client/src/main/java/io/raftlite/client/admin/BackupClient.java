@@ -7,6 +7,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.RetryPolicy;
 import io.raftlite.client.http.StreamingCall;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
 import io.raftlite.protocol.ApiRoute;
@@ -140,7 +141,7 @@ public final class BackupClient {
             throw new Unavailable(
                     "the " + what.noun + " stopped after " + bytes + " bytes: " + broken.getMessage()
                             + "; discard what was written",
-                    "unreachable",
+                    ClientCodes.UNREACHABLE,
                     "run the " + what.noun + " again");
         }
     }

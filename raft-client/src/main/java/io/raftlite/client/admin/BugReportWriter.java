@@ -12,6 +12,7 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
@@ -88,7 +89,7 @@ public final class BugReportWriter {
         if (files.size() == 1) {
             throw new Unavailable(
                     "there is nothing to report; no file was written: " + String.join("; ", missing),
-                    "unreachable",
+                    ClientCodes.UNREACHABLE,
                     Advice.GIVE_ENDPOINTS);
         }
         files.put(SUMMARY, summary());

@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
@@ -130,7 +131,7 @@ public record GroupChanges(AdminRequests cluster) {
         if (mustExist && target.isEmpty()) {
             throw new Refused(
                     "there is no group " + name + " that was created at run time; nothing was deleted",
-                    "unknown-group",
+                    ClientCodes.UNKNOWN_GROUP,
                     Advice.of("an earlier delete may have completed; see which groups there are: ", Advice.GROUPS));
         }
         return await(ClientRequest.delete(pathWithId(name, target.id())), deadline);

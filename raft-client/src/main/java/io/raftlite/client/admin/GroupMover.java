@@ -8,6 +8,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.CatalogResponse;
@@ -154,7 +155,7 @@ public final class GroupMover {
             throw new Refused(
                     move.to().name() + " has not caught up in the group " + move.group() + " within "
                             + Durations.format(wait) + "; the move continues",
-                    "not-caught-up",
+                    ClientCodes.NOT_CAUGHT_UP,
                     Advice.of("check whether it runs: ", Advice.EXAMINE));
         }
     }

@@ -13,6 +13,7 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
@@ -281,7 +282,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
                     throw new Refused(
                             id + " has not caught up within " + Durations.format(wait) + "; nothing was removed"
                                     + (reason.isEmpty() ? "" : ": " + reason),
-                            "not-caught-up",
+                            ClientCodes.NOT_CAUGHT_UP,
                             Advice.of("check whether it runs: ", Advice.EXAMINE));
                 }
                 report(member.get());

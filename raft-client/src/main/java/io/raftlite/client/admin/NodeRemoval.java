@@ -9,6 +9,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.doctor.ZoneFindings;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.health.GroupHealth;
@@ -99,7 +100,8 @@ public final class NodeRemoval {
         });
         // Fail if no group had the node: after a typo, a script must not stop a node that is still a member.
         if (left.isEmpty()) {
-            throw new Refused(old + " is no member of any group; nothing was done", "no-such-node", SEE_MEMBERS);
+            throw new Refused(
+                    old + " is no member of any group; nothing was done", ClientCodes.NO_SUCH_NODE, SEE_MEMBERS);
         }
         warnOfZones();
         return left;
@@ -152,7 +154,7 @@ public final class NodeRemoval {
 
     private RaftClientException cannotMove(MovePlan.Skipped group) {
         String what = "the group " + group.group() + " cannot move away from " + old + ": " + group.reason();
-        return group.code().equals("no-quorum")
+        return group.code().equals(ClientCodes.NO_QUORUM)
                 ? new RaftClientException.Unavailable(
                         what, ErrorCodes.NO_LEADER, Advice.of("see what to do: ", Advice.EXAMINE))
                 : new Refused(
@@ -408,7 +410,7 @@ public final class NodeRemoval {
             Members list = members.members();
             return find(group, old).map(Groups.Node::id).flatMap(list::find).or(() -> list.find(old));
         } catch (Refused refusal) {
-            if (isCreated(group) && refusal.code().equals("unknown-group")) {
+            if (isCreated(group) && refusal.code().equals(ClientCodes.UNKNOWN_GROUP)) {
                 return Optional.empty();
             }
             throw refusal;

@@ -9,6 +9,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.doctor.RepairState;
 import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import java.net.URI;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ final class RepairSurvey {
 
     private static void requireResponse(ClusterStatus status) {
         if (status.nodes().stream().noneMatch(NodeStatus::reachable)) {
-            throw new Unavailable(status.findings().get(0).what(), "unreachable", Advice.SEE_STATUS);
+            throw new Unavailable(status.findings().get(0).what(), ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
         }
     }
 

@@ -9,6 +9,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RetryPolicy;
 import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
 import java.net.URI;
@@ -62,7 +63,7 @@ final class TransferAttempts {
         if (round.isEmpty()) {
             Duration pause = policy.pause(pauses++);
             if (refusing.containsAll(nodes) || deadline.left().compareTo(pause) <= 0) {
-                throw new Unavailable(summary + ": " + reasons(), "unreachable", hint);
+                throw new Unavailable(summary + ": " + reasons(), ClientCodes.UNREACHABLE, hint);
             }
             cluster.pause(pause);
             round.addAll(nodes);
@@ -70,7 +71,7 @@ final class TransferAttempts {
         }
         cluster.requireOpen();
         if (Thread.currentThread().isInterrupted()) {
-            throw new Unavailable(summary + ": the thread was interrupted", "interrupted", "");
+            throw new Unavailable(summary + ": the thread was interrupted", ClientCodes.INTERRUPTED, "");
         }
         return round.removeFirst();
     }

@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.batch.CallbackDispatcher;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,9 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientFutures {
     private static final Logger logger = LoggerFactory.getLogger(ClientFutures.class);
-
-    /** The error code with which a closed client fails all calls. */
-    public static final String CLOSED = "closed";
 
     private static final CallbackDispatcher FAILURES = new CallbackDispatcher();
 
@@ -155,7 +153,7 @@ public final class ClientFutures {
             return call.get();
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
-            throw new Unavailable("the thread was interrupted while it waited", "interrupted", "");
+            throw new Unavailable("the thread was interrupted while it waited", ClientCodes.INTERRUPTED, "");
         } catch (ExecutionException failure) {
             throw toClientException(failure.getCause());
         }
@@ -194,6 +192,6 @@ public final class ClientFutures {
 
     /** Returns the error for all calls of a closed client. */
     public static Unavailable closed() {
-        return new Unavailable("the client is closed; nothing was done", CLOSED, "create another client");
+        return new Unavailable("the client is closed; nothing was done", ClientCodes.CLOSED, "create another client");
     }
 }

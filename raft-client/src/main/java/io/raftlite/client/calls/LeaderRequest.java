@@ -17,6 +17,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RetryPolicy;
 import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
@@ -57,7 +58,6 @@ final class LeaderRequest implements Attempt.Reply {
     static final String SESSION_QUOTA = "session-quota";
 
     private static final int MAX_HOPS = 3;
-    private static final String UNKNOWN_GROUP = "unknown-group";
     private static final Advice MEMBERS_HINT =
             Advice.of("see whether it was done before you try again: ", Advice.MEMBERS);
     private static final Advice SLOW_HINT =
@@ -196,7 +196,7 @@ final class LeaderRequest implements Attempt.Reply {
     /** The node works, so another one would not help. The next attempt has the time that is left. */
     private void onBacklog() {
         note(Objects.requireNonNull(currentNode), "it responds, but earlier requests of this client took all the time");
-        lastCode = "not-sent";
+        lastCode = ClientCodes.NOT_SENT;
         pause();
     }
 
@@ -262,7 +262,7 @@ final class LeaderRequest implements Attempt.Reply {
         endpoints.forget(response.from());
         Advice hint = response.status() == HttpURLConnection.HTTP_UNAUTHORIZED ? PASSWORD_HINT : Advice.GIVE_ENDPOINTS;
         if (step == Step.FAIL) {
-            refuse(new Refused(message, "no-node", hint));
+            refuse(new Refused(message, ClientCodes.NO_NODE, hint));
         } else {
             proceed(step, message, hint);
         }
@@ -331,7 +331,7 @@ final class LeaderRequest implements Attempt.Reply {
     private static Refused unknownGroup(URI node) {
         return new Refused(
                 "the cluster has no group " + Endpoint.groupName(node),
-                UNKNOWN_GROUP,
+                ClientCodes.UNKNOWN_GROUP,
                 Advice.of("see which groups there are: ", Advice.GROUPS));
     }
 
@@ -482,11 +482,12 @@ final class LeaderRequest implements Attempt.Reply {
                     lastHint);
         }
         if (isNoNodeTrusted()) {
-            return new Unavailable("no node is trusted; nothing was done: " + all, "unreachable", Advice.TRUST);
+            return new Unavailable(
+                    "no node is trusted; nothing was done: " + all, ClientCodes.UNREACHABLE, Advice.TRUST);
         }
         return new Unavailable(
                 "no node could respond within " + Durations.format(deadline.timeout()) + "; nothing was done: " + all,
-                lastCode.isEmpty() ? "unreachable" : lastCode,
+                lastCode.isEmpty() ? ClientCodes.UNREACHABLE : lastCode,
                 request.mayBeSlow() && lastCode.isEmpty() ? SLOW_HINT : Advice.SEE_STATUS);
     }
 

@@ -4,6 +4,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StatusResponse;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class OlderNodes {
     /** Checks that a listing repeats an option. An older node ignores it, and lists everything. */
     public static NodeResponse requireRepeated(String option, NodeResponse response) {
         if (!response.json().has(option)) {
-            throw refusal(response.from().toString(), "unsupported");
+            throw refusal(response.from().toString(), ClientCodes.UNSUPPORTED);
         }
         return response;
     }

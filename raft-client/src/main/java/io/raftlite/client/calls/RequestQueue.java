@@ -6,6 +6,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.common.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +75,7 @@ final class RequestQueue extends BoundedSendQueue {
         return new Unavailable(
                 "the request could not be sent within " + Durations.format(deadline.timeout())
                         + ", nothing was done: the requests before it had no response",
-                "not-sent",
+                ClientCodes.NOT_SENT,
                 Advice.of("send fewer requests at a time, or ", Advice.SEE_STATUS));
     }
 }

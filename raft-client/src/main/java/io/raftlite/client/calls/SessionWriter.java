@@ -9,6 +9,7 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.ErrorCodes;
@@ -178,13 +179,13 @@ final class SessionWriter extends BoundedSendQueue {
         }
         return new Refused(
                 "the cluster did not open a session" + (cause == null ? "" : ": " + cause),
-                "no-session",
+                ClientCodes.NO_SESSION,
                 "if its nodes are older than this client, use RaftClient.Builder.sessions(false)");
     }
 
     /** Returns whether a later attempt to open a session may succeed. */
     private static boolean isTransient(RaftClientException reason) {
-        return (reason instanceof Unavailable && !reason.code().equals("closed"))
+        return (reason instanceof Unavailable && !reason.code().equals(ClientCodes.CLOSED))
                 || reason.code().equals(ErrorCodes.OVERLOADED)
                 || reason.code().equals(ErrorCodes.DISK_FULL);
     }
@@ -253,7 +254,7 @@ final class SessionWriter extends BoundedSendQueue {
         return new Unavailable(
                 "the command could not be sent within " + Durations.format(deadline.timeout())
                         + ", nothing was done: no session was opened, or the writes before it had no response",
-                "not-sent",
+                ClientCodes.NOT_SENT,
                 Advice.SEE_STATUS);
     }
 }

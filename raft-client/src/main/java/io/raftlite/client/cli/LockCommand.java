@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.recipes.Lock;
+import io.raftlite.client.text.ClientCodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ final class LockCommand extends Subcommand {
                 if (exit.isShuttingDown()) {
                     return ExitCode.UNAVAILABLE;
                 }
-                if (!held.code().equals("lock-held")) {
+                if (!held.code().equals(ClientCodes.LOCK_HELD)) {
                     throw held;
                 }
                 context.printError(held);

@@ -3,6 +3,7 @@ package io.raftlite.client.cli;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.text.ClientCodes;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ final class SnapshotCommand extends Subcommand {
         try {
             return id == null ? admin.snapshot() : admin.snapshot(id);
         } catch (Refused refused) {
-            if (refused.code().equals("no-such-node")) {
+            if (refused.code().equals(ClientCodes.NO_SUCH_NODE)) {
                 throw new UsageException(String.valueOf(refused.getMessage()), refused.hintForShell());
             }
             throw refused;

@@ -2,6 +2,7 @@ package io.raftlite.client.http;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
@@ -197,7 +198,7 @@ public record NodeResponse(
 
     /** Returns the code of the problem, or {@code no-node} if no node has sent one. */
     public String code() {
-        return problem().map(Problem::code).orElse("no-node");
+        return problem().map(Problem::code).orElse(ClientCodes.NO_NODE);
     }
 
     public boolean isRetryable() {

@@ -5,6 +5,8 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.text.ClientCodes;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +66,7 @@ final class Acquisition {
             try {
                 return attempt.apply(left);
             } catch (Refused refusal) {
-                if (!refusal.code().equals(RecipeSupport.LEASE_EXPIRED) || left.isZero()) {
+                if (!refusal.code().equals(ErrorCodes.LEASE_EXPIRED) || left.isZero()) {
                     throw refusal;
                 }
             }
@@ -103,7 +105,7 @@ final class Acquisition {
                 "'" + name + "' was not acquired: the cluster has not responded within " + timeout.toMillis() + " ms"
                         + refusal.map(last -> "; the last refusal: " + last.getMessage())
                                 .orElse(""),
-                "unreachable",
+                ClientCodes.UNREACHABLE,
                 "see whether a majority of the nodes is up");
     }
 
@@ -127,7 +129,7 @@ final class Acquisition {
         Lease lease = HELD.get(new Holder(client, name, Thread.currentThread(), mode));
         if (lease != null && lease.isAlive()) {
             throw new Unavailable(
-                    "this thread already holds '" + name + "'" + reason, RecipeSupport.LOCK_HELD, "release it first");
+                    "this thread already holds '" + name + "'" + reason, ClientCodes.LOCK_HELD, "release it first");
         }
     }
 
@@ -141,13 +143,13 @@ final class Acquisition {
     }
 
     Unavailable stillHeld() {
-        return new Unavailable("others still hold '" + name + "'", RecipeSupport.LOCK_HELD, "try again later");
+        return new Unavailable("others still hold '" + name + "'", ClientCodes.LOCK_HELD, "try again later");
     }
 
     Refused lost() {
         return new Refused(
                 "the lease for '" + name + "' expired during the wait; it is not held",
-                RecipeSupport.LEASE_EXPIRED,
+                ErrorCodes.LEASE_EXPIRED,
                 "try again");
     }
 }

@@ -4,6 +4,7 @@ import io.raftlite.client.Lease;
 import io.raftlite.client.Place;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.text.ClientCodes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -138,7 +139,7 @@ public final class LeaderElection implements AutoCloseable {
         try {
             campaign();
         } catch (RaftClientException refusal) {
-            if (refusal.code().equals("closed")) {
+            if (refusal.code().equals(ClientCodes.CLOSED)) {
                 logger.debug("no candidate any more name={}", name, refusal);
             } else {
                 logger.warn("no candidate, tries again name={} reason={}", name, refusal.getMessage());

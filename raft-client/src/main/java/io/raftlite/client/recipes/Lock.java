@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.Transaction;
 import io.raftlite.client.recipes.Acquisition.Mode;
+import io.raftlite.client.text.ClientCodes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -101,7 +102,7 @@ public final class Lock implements AutoCloseable {
         try {
             return Optional.of(acquire(client, name, Duration.ZERO));
         } catch (Unavailable refusal) {
-            if (refusal.code().equals(RecipeSupport.LOCK_HELD)) {
+            if (refusal.code().equals(ClientCodes.LOCK_HELD)) {
                 return Optional.empty();
             }
             throw refusal;

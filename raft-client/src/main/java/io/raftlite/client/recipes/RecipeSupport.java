@@ -2,6 +2,7 @@ package io.raftlite.client.recipes;
 
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.text.ClientCodes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -18,8 +19,6 @@ final class RecipeSupport {
     static final Duration TTL = Duration.ofSeconds(15);
 
     static final Duration MAX_WAIT = Duration.ofDays(365);
-    static final String LOCK_HELD = "lock-held";
-    static final String LEASE_EXPIRED = "lease-expired";
 
     /** Resolves the host name once, because a misconfigured machine takes seconds for it. */
     private static final class Host {
@@ -69,7 +68,7 @@ final class RecipeSupport {
     /** Restores the interrupt flag, and returns the exception to throw. */
     static Unavailable interrupted() {
         Thread.currentThread().interrupt();
-        return new Unavailable("the thread was interrupted while it waited", "interrupted", "");
+        return new Unavailable("the thread was interrupted while it waited", ClientCodes.INTERRUPTED, "");
     }
 
     /** Returns whether a future completes in this time, normally or not. */
