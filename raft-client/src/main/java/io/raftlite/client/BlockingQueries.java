@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
@@ -85,7 +86,8 @@ final class BlockingQueries {
         }
         ByteBuffer copy =
                 ByteBuffer.allocate(query.remaining()).put(query.duplicate()).flip();
-        CompletableFuture<NodeResponse> wait = ConditionWait.begin(poll.source(copy), condition, timeout);
+        CompletableFuture<NodeResponse> wait =
+                ConditionWait.begin(new ThroughExit(poll.source(copy), cluster.callbacks()), condition, timeout);
         open.add(wait);
         var unused = wait.whenComplete((response, failure) -> {
             open.remove(wait);
@@ -96,7 +98,32 @@ final class BlockingQueries {
 
     /** Fails the open waits. The client of a group does not own its connections, so their polls would continue. */
     void close() {
-        ClientFutures.failAll(open, wait -> wait.completeExceptionally(ClientFutures.closed()));
+        open.forEach(wait -> wait.completeExceptionally(ClientFutures.closed()));
+    }
+
+    /** A wait tests its condition in a callback of these futures, and that is code of the program. */
+    private record ThroughExit(ConditionWait.Source<NodeResponse> shared, Callbacks exit)
+            implements ConditionWait.Source<NodeResponse> {
+        @Override
+        public CompletableFuture<NodeResponse> read() {
+            return exit.relay(shared.read());
+        }
+
+        @Override
+        public CompletableFuture<NodeResponse> poll(NodeResponse last, Duration wait) {
+            CompletableFuture<NodeResponse> poll = shared.poll(last, wait);
+            return ConditionWait.canceling(poll, exit.relay(poll));
+        }
+
+        @Override
+        public long index(NodeResponse result) {
+            return shared.index(result);
+        }
+
+        @Override
+        public void later(Duration pause, Runnable task) {
+            shared.later(pause, task);
+        }
     }
 
     private record OverHttp(ClientContext cluster) implements SharedPoll.Group<NodeResponse> {

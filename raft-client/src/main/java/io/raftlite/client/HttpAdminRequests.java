@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
@@ -40,12 +41,12 @@ record HttpAdminRequests(RaftClient client, ClientContext cluster, Optional<Dura
 
     @Override
     public CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline) {
-        return asOneCall(() -> cluster.leader().send(request, deadline), Function.identity());
+        return ProgramFuture.internal(asOneCall(() -> cluster.leader().send(request, deadline), Function.identity()));
     }
 
     @Override
     public CompletableFuture<NodeResponse> send(URI node, ClientRequest request) {
-        return asOneCall(() -> cluster.leader().sendTo(node, request), Function.identity());
+        return ProgramFuture.internal(asOneCall(() -> cluster.leader().sendTo(node, request), Function.identity()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.admin.ImportEntry;
+import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.common.TransferWindow;
 import java.util.ArrayDeque;
@@ -116,7 +117,7 @@ final class ImportWriter implements ImportRun.Target {
         Transaction transaction = client.transaction();
         absent.forEach(entry -> set(entry, transaction.ifAbsent(entry.key())));
         present.forEach(entry -> set(entry, transaction));
-        return transaction.submit();
+        return ProgramFuture.internal(transaction.submit());
     }
 
     private static void set(ImportEntry entry, Transaction transaction) {

@@ -49,7 +49,12 @@ public final class Lease implements AutoCloseable {
 
     /** Returns a future that completes when the cluster has opened the lease, or fails if it could not. */
     public CompletableFuture<Lease> opened() {
-        return state.opened().thenApply(done -> this);
+        return leases.callbacks().relay(state.opened().thenApply(done -> this));
+    }
+
+    /** Like {@link #opened}, for the client's own bookkeeping. */
+    CompletableFuture<Void> whenOpen() {
+        return state.opened();
     }
 
     /**
@@ -126,7 +131,7 @@ public final class Lease implements AutoCloseable {
                 return CompletableFuture.completedFuture(null);
             }
         }
-        return leases.release(state, this);
+        return leases.callbacks().relay(leases.release(state, this));
     }
 
     /** Marks the lease as lost, and returns the listeners to notify. */

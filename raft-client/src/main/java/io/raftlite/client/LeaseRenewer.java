@@ -1,7 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
-import io.raftlite.client.batch.CallbackDispatcher;
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.NodeResponse;
@@ -44,7 +44,6 @@ final class LeaseRenewer {
 
     private final ClientContext cluster;
     private final LeaseRequests requests;
-    private final CallbackDispatcher delivery = new CallbackDispatcher();
 
     // Guarded by this object. Requests are sent and listeners notified without the lock.
     private final Map<String, LeaseState> all = new HashMap<>();
@@ -77,6 +76,10 @@ final class LeaseRenewer {
         List<LeaseRenewer> renewers = new ArrayList<>(ofGroups);
         renewers.add(this);
         return renewers;
+    }
+
+    Callbacks callbacks() {
+        return cluster.callbacks();
     }
 
     /** Opens a lease; a shared one only if there is none with this time to live. */
@@ -271,7 +274,7 @@ final class LeaseRenewer {
             }
         }
         if (!gone.isEmpty()) {
-            cluster.caller().execute(() -> lose(gone, reason));
+            lose(gone, reason);
         }
         users.forEach(this::checkKeys);
         completeOpened(leases);
@@ -282,7 +285,7 @@ final class LeaseRenewer {
         for (String key : user.requiredKeys()) {
             var unused = requests.isDeleted(key, lease.ttl()).thenAccept(isDeleted -> {
                 if (isDeleted) {
-                    cluster.caller().execute(() -> onDeleted(key, user, lease));
+                    onDeleted(key, user, lease);
                 }
             });
         }
@@ -303,15 +306,12 @@ final class LeaseRenewer {
         runListeners(user.lose());
     }
 
-    /** Completes the futures of new leases, without the lock, because callbacks may block. */
-    private void completeOpened(List<LeaseState> leases) {
-        List<LeaseState> fresh = leases.stream()
-                .filter(lease -> lease.isOpen() && !lease.opened().isDone())
-                .toList();
-        delivery.dispatch(fresh.size(), i -> fresh.get(i).opened().complete(null), () -> {});
+    private static void completeOpened(List<LeaseState> leases) {
+        leases.stream().filter(LeaseState::isOpen).forEach(lease -> lease.opened()
+                .complete(null));
     }
 
-    /** Marks leases as lost, and notifies their users. A listener that blocks delays no other one. */
+    /** Marks leases as lost, and notifies their users.  */
     private CountDownLatch lose(List<LeaseState> lost, RaftClientException reason) {
         List<Runnable> listeners = new ArrayList<>();
         synchronized (this) {
@@ -326,16 +326,13 @@ final class LeaseRenewer {
         if (!reason.code().equals(ClientCodes.CLOSED)) {
             logger.warn("leases lost count={} reason={}", lost.size(), reason.getMessage());
         }
-        // The calls that wait for a lease have callbacks, which may block too.
-        lost.stream()
-                .filter(lease -> !lease.opened().isDone())
-                .forEach(lease -> listeners.add(0, () -> lease.opened().completeExceptionally(reason)));
+        lost.forEach(lease -> lease.opened().completeExceptionally(reason));
         return runListeners(listeners);
     }
 
     private CountDownLatch runListeners(List<Runnable> listeners) {
         CountDownLatch notified = new CountDownLatch(listeners.size());
-        delivery.dispatch(listeners.size(), i -> runListener(listeners.get(i), notified), () -> {});
+        listeners.forEach(listener -> callbacks().execute(() -> runListener(listener, notified)));
         return notified;
     }
 
@@ -405,11 +402,6 @@ final class LeaseRenewer {
 
     /** Notifies all users that their leases are lost. Call it after the caller is closed. */
     void close() {
-        List<LeaseState> left = left();
-        if (!left.isEmpty()) {
-            Thread notifier = new Thread(() -> lose(left, ClientFutures.closed()), "raft-client-leases");
-            notifier.setDaemon(true);
-            notifier.start();
-        }
+        lose(left(), ClientFutures.closed());
     }
 }

@@ -52,8 +52,7 @@ final class LockQueues {
                     "wait for fewer locks at the same time, or use several clients");
         }
         Place place = new Place(cluster, queue, text, lease, Durations.min(atMost, MAX_WAIT));
-        var unused = place.first().whenComplete((token, failure) -> waiting.decrementAndGet());
-        place.begin();
+        place.begin(waiting::decrementAndGet);
         return place;
     }
 

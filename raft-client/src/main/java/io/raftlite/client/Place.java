@@ -3,6 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
@@ -61,6 +62,8 @@ public final class Place implements AutoCloseable {
     // Guarded by this object.
     private boolean isRequested;
     private boolean isLeaving;
+    private @Nullable CompletableFuture<Long> takenCopy;
+    private @Nullable CompletableFuture<Long> firstCopy;
 
     Place(ClientContext cluster, String queue, String text, Lease lease, Duration atMost) {
         this.cluster = cluster;
@@ -71,9 +74,11 @@ public final class Place implements AutoCloseable {
         this.deadline = Deadline.in(atMost);
     }
 
-    void begin() {
+    /** @param onEnd runs when this place no longer waits; must not block */
+    void begin(Runnable onEnd) {
+        var unusedEnd = first.whenComplete((held, failure) -> onEnd.run());
         lease.onLost(loss);
-        var unused = lease.opened().whenComplete((open, failure) -> {
+        var unused = lease.whenOpen().whenComplete((open, failure) -> {
             if (failure == null) {
                 poll();
             } else {
@@ -87,8 +92,9 @@ public final class Place implements AutoCloseable {
      * Returns a future that completes when this place is in the queue, with the number at the end of its key. If the queue
      * was empty, {@link #first} is complete by then. It fails like that future.
      */
-    public CompletableFuture<Long> taken() {
-        return taken;
+    public synchronized CompletableFuture<Long> taken() {
+        takenCopy = copyOf(taken, takenCopy);
+        return takenCopy;
     }
 
     /**
@@ -102,8 +108,14 @@ public final class Place implements AutoCloseable {
      * {@link Refused} and the code {@code lease-expired} if the lease is lost. If the lease could not be opened, it fails
      * for the same reason. The place is then released.
      */
-    public CompletableFuture<Long> first() {
-        return first;
+    public synchronized CompletableFuture<Long> first() {
+        firstCopy = copyOf(first, firstCopy);
+        return firstCopy;
+    }
+
+    /** A program may poll, so an open future has only one copy. That copy completes a moment later, so it is not reused afterwards. */
+    private CompletableFuture<Long> copyOf(CompletableFuture<Long> own, @Nullable CompletableFuture<Long> last) {
+        return last == null || own.isDone() ? cluster.callbacks().relay(own) : last;
     }
 
     /**
@@ -221,14 +233,19 @@ public final class Place implements AutoCloseable {
      */
     @Override
     public void close() {
-        ClientFutures.awaitQuietly(closeAsync());
+        cluster.callbacks().run(Callbacks.collect(this::leave));
+        ClientFutures.awaitQuietly(Timer.OF_CLIENTS.within(cluster.timeout(), left, null));
     }
 
     /** Like {@link #close}, but returns at once. The future completes when that method would return. */
     public CompletableFuture<?> closeAsync() {
+        leave();
+        return cluster.callbacks().relay(Timer.OF_CLIENTS.within(cluster.timeout(), left, null));
+    }
+
+    private void leave() {
         leave(new Unavailable(
                 "the place was released before it was the first", ClientCodes.PLACE_LEFT, "take another place"));
-        return Timer.OF_CLIENTS.within(cluster.timeout(), left, null);
     }
 
     private void leave(RaftClientException reason) {

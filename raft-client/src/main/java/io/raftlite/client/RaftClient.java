@@ -4,6 +4,7 @@ import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.calls.ClientSessions;
@@ -559,14 +560,20 @@ public final class RaftClient implements AutoCloseable {
         }
     }
 
-    /** Fails all pending requests, and releases threads and connections. */
+    /**
+     * Fails all pending requests, and releases threads and connections. It waits up to a second for the releases of locks that are in
+     * flight. Then the callbacks of the failed requests may run on this thread.
+     */
     @Override
     public void close() {
         forgetExit();
-        ClientFutures.closeAll(() -> sessions.close(cluster), waits::close, () -> {
-            caller.close();
-            leases.withGroups().forEach(LeaseRenewer::close);
+        List<Runnable> failures = Callbacks.collect(() -> {
+            sessions.close(cluster);
+            waits.close();
         });
+        caller.close();
+        leases.withGroups().forEach(LeaseRenewer::close);
+        caller.callbacks().run(failures);
     }
 
     private <T> CompletableFuture<T> call(Supplier<ClientRequest> request, Function<NodeResponse, T> done) {
@@ -716,7 +723,7 @@ public final class RaftClient implements AutoCloseable {
          *
          * <p>Callbacks may block those threads. Other results then wait up to 40 ms, until another thread takes over.
          * Set an executor if your callbacks often block or compute much. If it rejects a task, a thread of the client
-         * runs it.
+         * runs it. Blocking methods, such as those of the recipes, do not use it, so its threads may call them.
          */
         public Builder executor(Executor own) {
             executor = Objects.requireNonNull(own, "executor");
@@ -726,14 +733,14 @@ public final class RaftClient implements AutoCloseable {
         /**
          * Sets a listener that measures the calls, such as a timer of Micrometer. It receives how long each call took, with all
          * its retries, and how it ended: {@code done}, or the {@linkplain RaftClientException#code code} of the failure. It
-         * runs before the callbacks of the call, and must not block.
+         * runs before the callbacks of the call, and delays them.
          */
         public Builder onCall(BiConsumer<Duration, String> callback) {
             meter = Objects.requireNonNull(callback, "callback");
             return this;
         }
 
-        /** Sets a listener for expired sessions. It gets the id of the session, on a thread of the client. It must not block. */
+        /** Sets a listener for expired sessions. It gets the id of the session, on a thread of the client. */
         public Builder onSessionExpired(LongConsumer callback) {
             listener = Objects.requireNonNull(callback, "callback");
             return this;

@@ -199,7 +199,7 @@ public final class Transaction {
         if (used.isEmpty()) {
             return send(first);
         }
-        return CompletableFuture.allOf(used.stream().map(Lease::opened).toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(used.stream().map(Lease::whenOpen).toArray(CompletableFuture<?>[]::new))
                 .thenCompose(open -> send(first))
                 .whenComplete((result, failure) -> {
                     if (failure != null

@@ -68,7 +68,7 @@ public final class TypedClient<C, R> {
     private R result(Answer answer) {
         try {
             return decoder.apply(answer.result());
-        } catch (RuntimeException unreadable) {
+        } catch (RuntimeException | Error unreadable) {
             throw new RaftClientException.OutcomeUnknown(
                     "the state machine has responded, at index " + answer.index() + ", but the result cannot be read: "
                             + unreadable.getMessage(),

@@ -70,7 +70,8 @@ public final class Watch implements AutoCloseable {
     private final CompletableFuture<Watch> begun = new CompletableFuture<>();
 
     private final CompletableFuture<RaftClientException> failure = new CompletableFuture<>();
-    private final FutureCopies<RaftClientException> failureCopies = new FutureCopies<>(failure);
+    private final FutureCopies<RaftClientException> failureCopies =
+            new FutureCopies<>(failure, (done, copy) -> feed().callbacks().execute(() -> copy.complete(done.join())));
 
     // Guarded by this object.
     private final ArrayDeque<Update> pending = new ArrayDeque<>();

@@ -1,7 +1,6 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
-import io.raftlite.client.batch.CallbackDispatcher;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.KnownIncarnation;
@@ -22,7 +21,6 @@ final class WatchRegistry {
     private final ClientContext cluster;
     private final Runnable findGroup;
     private final long maxKnownBytes;
-    private final CallbackDispatcher delivery = new CallbackDispatcher();
 
     // Guarded by this object.
     private final List<WatchStream> feeds = new ArrayList<>();
@@ -84,7 +82,7 @@ final class WatchRegistry {
                     ErrorCodes.OVERLOADED,
                     "watch a prefix instead of many keys: RaftClient.watchPrefix()");
         }
-        WatchStream feed = new WatchStream(range, after, cluster, delivery, maxKnownBytes);
+        WatchStream feed = new WatchStream(range, after, cluster, maxKnownBytes);
         feeds.add(feed);
         if (after.index() == WatchStream.NOW) {
             shared.put(range, feed);

@@ -3,7 +3,7 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
-import io.raftlite.client.batch.CallbackDispatcher;
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.HttpFailure;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If there are too many keys to remember, it only forwards the events, and ends where it would have to read them again.
  *
- * <p>One thread at a time reads the stream and calls the listeners. If a listener blocks it, {@link CallbackDispatcher} lets
+ * <p>One thread at a time reads the stream and calls the listeners. If a listener blocks it, {@link Callbacks} lets
  * another one take over. So the fields of the stream need no lock.
  */
 final class WatchStream {
@@ -66,7 +66,6 @@ final class WatchStream {
     private final long maxKnownBytes;
     private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
     private final ClientContext cluster;
-    private final CallbackDispatcher delivery;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
 
     private volatile boolean isClosed;
@@ -131,12 +130,7 @@ final class WatchStream {
      * @param start the position after which the watches begin; index 0 to report all keys first, -1 for now
      * @param maxKnownBytes the memory for remembered keys; with 0, no key is read
      */
-    WatchStream(
-            KeyRange range,
-            WatchPosition start,
-            ClientContext cluster,
-            CallbackDispatcher delivery,
-            long maxKnownBytes) {
+    WatchStream(KeyRange range, WatchPosition start, ClientContext cluster, long maxKnownBytes) {
         long after = start.index();
         this.range = range;
         this.incarnation = start.incarnation();
@@ -148,7 +142,6 @@ final class WatchStream {
         this.mustRead = !hasTooMany;
         this.knowsAll = after <= 0 && !hasTooMany;
         this.cluster = cluster;
-        this.delivery = delivery;
         this.node = cluster.endpoints().all().get(0);
     }
 
@@ -163,9 +156,13 @@ final class WatchStream {
         Watch.Update begun = latest;
         if (begun != null) {
             watch.take(new Watch.Update(List.of(), begun.position(), begun.confirmedNanos()));
-            cluster.caller().execute(watch::deliver);
+            callbacks().execute(watch::deliver);
         }
         return true;
+    }
+
+    Callbacks callbacks() {
+        return cluster.callbacks();
     }
 
     void remove(Watch watch) {
@@ -413,7 +410,8 @@ final class WatchStream {
             all.forEach(Watch::deliver);
             return true;
         }
-        return delivery.dispatch(all.size(), i -> all.get(i).deliver(), this::run);
+        return callbacks()
+                .run(all.stream().<Runnable>map(watch -> watch::deliver).toList(), this::run);
     }
 
     /** Reads all keys, and adds the differences if they are reported. The first read reports each page at once. */

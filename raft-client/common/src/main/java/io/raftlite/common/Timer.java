@@ -25,7 +25,7 @@ public final class Timer {
     /** The timer of all nodes in a JVM. */
     public static final Timer OF_NODES = new Timer("raft-timer");
 
-    /** The timer of all clients in a JVM. A closed client runs its last callbacks here, and these must delay no node. */
+    /** The timer of all clients in a JVM.  */
     public static final Timer OF_CLIENTS = new Timer("raft-client-timer");
 
     private static final long IDLE_SECONDS = 1;

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Watch;
+import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.Endpoints;
@@ -131,7 +132,7 @@ public interface AdminRequests extends AutoCloseable {
     /** Waits for a result, and throws the {@link RaftClientException} if there is none. */
     static <T> T await(CompletableFuture<T> future) {
         try {
-            return Objects.requireNonNull(future.join());
+            return Objects.requireNonNull(ProgramFuture.internal(future).join());
         } catch (CompletionException failure) {
             if (failure.getCause() instanceof RaftClientException reason) {
                 throw reason;

@@ -209,7 +209,7 @@ final class NodeQueue {
         failUnsent(late);
     }
 
-    /** Fails commands on another thread, because their callbacks may block, and this thread holds the batches of others. */
+    /** Fails commands on another thread, because their retries must not overtake the batches that this thread holds. */
     private void failUnsent(List<Runnable> late) {
         if (!late.isEmpty()) {
             caller.execute(() -> late.forEach(Runnable::run));

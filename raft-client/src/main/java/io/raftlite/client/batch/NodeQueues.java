@@ -9,12 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The queue of each node, which a client shares with the clients of its groups. Thread-safe. */
 final class NodeQueues implements HttpCaller.Listener {
     private final HttpCaller caller;
-    private final ResultDelivery delivery = new ResultDelivery();
+    private final ResultDelivery delivery;
     private final Map<String, NodeQueue> queues = new ConcurrentHashMap<>();
 
     /** @param caller the caller that owns the connections */
     NodeQueues(HttpCaller caller) {
         this.caller = caller;
+        this.delivery = new ResultDelivery(caller.callbacks());
     }
 
     /** Returns the queue of a node, for its address or that of one of its groups. */

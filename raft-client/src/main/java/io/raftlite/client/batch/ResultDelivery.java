@@ -1,6 +1,6 @@
 package io.raftlite.client.batch;
 
-import java.util.ArrayList;
+import io.raftlite.client.callbacks.Callbacks;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,13 +31,17 @@ final class ResultDelivery {
         }
     }
 
-    private final CallbackDispatcher dispatcher = new CallbackDispatcher();
+    private final Callbacks callbacks;
 
     /** Set while a thread delivers results. */
     @SuppressWarnings(
             "ThreadLocalUsage") // One client's delivery must not defer another's writes. Each delivery clears its
     // value.
     private final ThreadLocal<@Nullable Flushes> flushes = new ThreadLocal<>();
+
+    ResultDelivery(Callbacks callbacks) {
+        this.callbacks = callbacks;
+    }
 
     /** Runs {@code flush} at the end of this thread's delivery; returns false if this thread delivers nothing. */
     boolean defer(Runnable flush) {
@@ -56,19 +60,17 @@ final class ResultDelivery {
      * @return whether this thread must still run {@code continuation}
      */
     boolean deliver(List<SentBatch> ended, Runnable continuation) {
-        List<Runnable> replies = new ArrayList<>();
-        ended.forEach(batch -> batch.addRepliesTo(replies));
         Flushes own = new Flushes();
         flushes.set(own);
+        List<Runnable> completions = Callbacks.collect(() -> ended.forEach(SentBatch::reply));
         Runnable send = () -> {
             ended.forEach(SentBatch::resume);
             own.run();
         };
-        boolean keepsContinuation =
-                dispatcher.dispatch(replies.size(), i -> replies.get(i).run(), () -> {
-                    send.run();
-                    continuation.run();
-                });
+        boolean keepsContinuation = callbacks.run(completions, () -> {
+            send.run();
+            continuation.run();
+        });
         if (keepsContinuation) {
             send.run();
         }

@@ -134,11 +134,10 @@ final class SentBatch {
                 || response.each().get(response.each().size() - 1).status() >= 500;
     }
 
-    /** Adds a task for each command, which gives it its result. */
-    void addRepliesTo(List<Runnable> replies) {
+    /** Gives each command its result. */
+    void reply() {
         for (int i = 0; i < attempts.size(); i++) {
-            int position = i;
-            replies.add(() -> reply(position));
+            reply(i);
         }
     }
 

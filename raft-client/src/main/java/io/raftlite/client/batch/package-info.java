@@ -8,7 +8,6 @@
  *   {@link SentBatch}          a batch from its sending until its results are delivered
  *   {@link BatchStream}        matches responses to batches on a {@link BatchSocket}; {@link BatchStreams} opens it
  *   {@link ResultDelivery}     completes the commands, and then sends the next batches
- *   {@link CallbackDispatcher} lets other threads take over if a callback blocks
  * </pre>
  *
  * <p>Internal: it may change with every version.

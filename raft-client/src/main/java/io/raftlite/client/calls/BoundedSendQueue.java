@@ -2,6 +2,7 @@ package io.raftlite.client.calls;
 
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
@@ -30,9 +31,6 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
 
     /** The extra time after a deadline, in which a request that is in flight may still explain what is wrong. */
     private static final Duration GRACE = Duration.ofMillis(50);
-
-    /** Set while a thread sends the requests of other callers. */
-    private static final ThreadLocal<Boolean> SENDS_FOR_OTHERS = ThreadLocal.withInitial(() -> false);
 
     /** Runs a task after a pause. */
     interface Scheduler {
@@ -97,48 +95,12 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         } catch (RaftClientException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }
-        if (steps.size() == 1) {
-            // The step is for the caller's own request, which has no callback yet.
-            steps.get(0).run();
-        } else {
-            run(steps);
-        }
+        steps.forEach(Runnable::run);
         return queued.response;
     }
 
-    static void run(List<Runnable> steps) {
-        if (steps.isEmpty()) {
-            return;
-        }
-        boolean before = SENDS_FOR_OTHERS.get();
-        SENDS_FOR_OTHERS.set(true);
-        try {
-            steps.forEach(Runnable::run);
-        } finally {
-            SENDS_FOR_OTHERS.set(before);
-        }
-    }
-
-    /**
-     * Runs a task that completes futures. A request may end before the step that sends it returns. Its callback may block, and this
-     * thread still has other steps and results, so another thread runs the task then.
-     */
-    void deliver(Runnable completion) {
-        if (SENDS_FOR_OTHERS.get()) {
-            timer.later(0, completion);
-        } else {
-            completion.run();
-        }
-    }
-
-    void fail(List<Waiting> requests, Function<Waiting, Throwable> reason) {
-        if (!requests.isEmpty()) {
-            deliver(() -> ClientFutures.failAll(requests, request -> {
-                if (!request.response.isDone()) {
-                    request.response.completeExceptionally(reason.apply(request));
-                }
-            }));
-        }
+    static void fail(List<Waiting> requests, Function<Waiting, Throwable> reason) {
+        requests.forEach(request -> request.response.completeExceptionally(reason.apply(request)));
     }
 
     /** Returns all steps that are possible now. The caller must hold the lock, here and in the next three methods. */
@@ -175,13 +137,15 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
 
     private Waiting enqueue(Sender sender, ClientRequest request) {
         long size = sizeBytes(request);
-        if (!isClosed && isFull(size, 1)) {
+        // A thread that delivers responses must not block. Its request continues a call that has been admitted.
+        boolean isAdmitted = !maxBlock.isZero() && Callbacks.isCollecting();
+        if (!isClosed && !isAdmitted && isFull(size, 1)) {
             awaitCapacity(size);
         }
         if (isClosed) {
             throw ClientFutures.closed();
         }
-        if (isFull(size, 1)) {
+        if (!isAdmitted && isFull(size, 1)) {
             throw new Refused(
                     waiting.size() + " requests of this client are waiting already; nothing was done",
                     ErrorCodes.OVERLOADED,
@@ -270,7 +234,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
             late = take(request -> request.deadline.left(now).isZero());
             steps = nextSteps();
         }
-        run(steps);
+        steps.forEach(Runnable::run);
         fail(late, request -> notSent(request.deadline));
     }
 

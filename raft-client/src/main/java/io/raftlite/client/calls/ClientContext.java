@@ -1,5 +1,6 @@
 package io.raftlite.client.calls;
 
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.StreamingCall;
@@ -27,6 +28,10 @@ public record ClientContext(
     /** Asks one node for its status, once and with a short timeout, so that a node that is down delays nobody for long. */
     public CompletableFuture<StatusResponse> status(URI node) {
         return StreamingCall.status(caller.get(node, ApiRoute.STATUS.path(), Durations.min(STATUS_TIMEOUT, timeout)));
+    }
+
+    public Callbacks callbacks() {
+        return caller.callbacks();
     }
 
     /** Throws an exception if the client is closed. */

@@ -4,21 +4,18 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Unavailable;
-import io.raftlite.client.batch.CallbackDispatcher;
+import io.raftlite.client.callbacks.Callbacks;
+import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientFutures {
     private static final Logger logger = LoggerFactory.getLogger(ClientFutures.class);
 
-    private static final CallbackDispatcher FAILURES = new CallbackDispatcher();
+    private final Callbacks exit;
 
     private final Executor executor;
     private final BooleanSupplier isClosed;
@@ -41,7 +38,9 @@ public final class ClientFutures {
      * @param executor completes the futures
      * @param meter receives how long each call took, and how it ended
      */
-    public ClientFutures(Executor executor, BooleanSupplier isClosed, BiConsumer<Duration, String> meter) {
+    public ClientFutures(
+            Callbacks exit, Executor executor, BooleanSupplier isClosed, BiConsumer<Duration, String> meter) {
+        this.exit = exit;
         this.executor = executor;
         this.isClosed = isClosed;
         this.meter = meter;
@@ -63,19 +62,20 @@ public final class ClientFutures {
      */
     public <A, T> CompletableFuture<T> begin(
             Supplier<CompletableFuture<A>> request, Function<A, T> done, Function<No, T> no) {
-        CompletableFuture<T> result = new CompletableFuture<>();
+        // The meter is code of the program, so an internal future takes the exit too.
+        ProgramFuture<T> result = new ProgramFuture<>(exit, executor, exit);
         long begun = System.nanoTime();
         try {
             if (isClosed.getAsBoolean()) {
                 throw closed();
             }
-            var unused = request.get().whenComplete((response, failure) -> {
+            result.completeAfter(request.get(), (response, failure) -> {
                 if (failure instanceof CancellationException && result.isDone()) {
                     // The program has ended its own wait, which is no failure to measure.
                     return;
                 }
                 Supplier<T> value = () -> failure == null ? done.apply(response) : no.apply(requireNo(failure));
-                execute(() -> complete(result, value, begun));
+                complete(result, value, begun);
             });
         } catch (RaftClientException refusal) {
             measure(begun, refusal.code());
@@ -87,31 +87,23 @@ public final class ClientFutures {
     private void measure(long begun, String outcome) {
         try {
             meter.accept(Duration.ofNanos(System.nanoTime() - begun), outcome);
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             logger.warn("a call could not be measured", failure);
         }
     }
 
-    private void execute(Runnable completion) {
-        try {
-            executor.execute(completion);
-        } catch (RejectedExecutionException isShutDown) {
-            completion.run();
-        }
-    }
-
     private <T> void complete(CompletableFuture<T> result, Supplier<T> value, long begun) {
-        T toClientException;
+        T converted;
         try {
-            toClientException = value.get();
-        } catch (RuntimeException failure) {
+            converted = value.get();
+        } catch (RuntimeException | Error failure) {
             RaftClientException reason = toClientException(failure);
             measure(begun, reason.code());
             result.completeExceptionally(reason);
             return;
         }
         measure(begun, "done");
-        result.complete(toClientException);
+        result.complete(converted);
     }
 
     private static No requireNo(Throwable failure) {
@@ -137,7 +129,7 @@ public final class ClientFutures {
      */
     public static void awaitQuietly(CompletableFuture<?> work) {
         try {
-            work.join();
+            ProgramFuture.internal(work).join();
         } catch (CompletionException | CancellationException failure) {
             logger.debug("not ended in time", failure);
         }
@@ -150,7 +142,7 @@ public final class ClientFutures {
      */
     public static <T> T await(CompletableFuture<T> call) {
         try {
-            return call.get();
+            return ProgramFuture.internal(call).get();
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
             throw new Unavailable("the thread was interrupted while it waited", ClientCodes.INTERRUPTED, "");
@@ -159,29 +151,10 @@ public final class ClientFutures {
         }
     }
 
-    /**
-     * Fails calls together, so that the callback of one may wait for another. All have failed when this returns.
-     *
-     * @param fail fails the future of one call; may be repeated
-     */
-    public static <T> void failAll(Collection<T> calls, Consumer<T> fail) {
-        List<T> all = List.copyOf(calls);
-        if (all.size() > 1) {
-            FAILURES.dispatch(all.size(), i -> fail.accept(all.get(i)), () -> {});
-        }
-        // Another thread may have taken a call, and not failed it yet.
-        all.forEach(fail);
-    }
-
-    /** Runs the steps of a close in order, unless a callback blocks one. Each may be repeated. */
-    public static void closeAll(Runnable... steps) {
-        failAll(List.of(steps), Runnable::run);
-    }
-
     /** Returns the reason of a failed call. */
     public static RaftClientException toClientException(@Nullable Throwable failure) {
         Throwable cause = failure == null ? new IllegalStateException("no cause") : unwrap(failure);
-        return cause instanceof RaftClientException toClientException ? toClientException : failed(cause);
+        return cause instanceof RaftClientException known ? known : failed(cause);
     }
 
     /** Returns the cause of a future's failure, without the wrapper. */

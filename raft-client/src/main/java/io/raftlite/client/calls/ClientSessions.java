@@ -5,7 +5,6 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +61,8 @@ public final class ClientSessions {
                                 batches.caller()::later,
                                 settings.timeout(),
                                 settings.maxBlock(),
-                                settings.listener()))
+                                session -> batches.caller().callbacks().execute(() -> settings.listener()
+                                        .accept(session))))
                         : Optional.empty());
     }
 
@@ -73,7 +73,11 @@ public final class ClientSessions {
                 shared.endpoints,
                 leader,
                 new CommandSender(leader, shared.session, batches.caller()::isClosed),
-                new ClientFutures(settings.executor(), batches.caller()::isClosed, settings.meter()),
+                new ClientFutures(
+                        batches.caller().callbacks(),
+                        settings.executor(),
+                        batches.caller()::isClosed,
+                        settings.meter()),
                 settings.timeout());
     }
 
@@ -87,12 +91,11 @@ public final class ClientSessions {
 
     /** Fails the waiting requests of a client, and those of all groups if it is the owner. */
     public void close(ClientContext client) {
-        List<SessionWriter> owned = new ArrayList<>();
         if (client.caller() == connections.caller()) {
-            own.session.ifPresent(owned::add);
-            allGroups().forEach(group -> group.session.ifPresent(owned::add));
+            own.session.ifPresent(SessionWriter::close);
+            allGroups().forEach(group -> group.session.ifPresent(SessionWriter::close));
         }
-        ClientFutures.closeAll(() -> ClientFutures.failAll(owned, SessionWriter::close), client.commands()::close);
+        client.commands().close();
     }
 
     private synchronized List<Shared> allGroups() {

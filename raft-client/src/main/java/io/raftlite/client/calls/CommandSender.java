@@ -63,6 +63,7 @@ public final class CommandSender {
 
     /** Fails the requests of this client that wait. */
     public void close() {
-        ClientFutures.closeAll(() -> session.ifPresent(shared -> shared.cancel(sender)), leader::close);
+        session.ifPresent(shared -> shared.cancel(sender));
+        leader.close();
     }
 }

@@ -129,6 +129,7 @@ public final class LeaderCaller {
 
     /** Fails the queued requests, and all later ones. */
     public void close() {
-        ClientFutures.closeAll(unbatched::close, batched::close);
+        unbatched.close();
+        batched.close();
     }
 }

@@ -61,12 +61,11 @@ final class RequestQueue extends BoundedSendQueue {
             inFlight--;
             steps = nextSteps();
         }
-        // Send the next requests first, because callbacks of the response may take long.
-        run(steps);
+        steps.forEach(Runnable::run);
         if (failure == null) {
-            deliver(() -> request.response().complete(response));
+            request.response().complete(response);
         } else {
-            deliver(() -> request.response().completeExceptionally(ClientFutures.unwrap(failure)));
+            request.response().completeExceptionally(ClientFutures.unwrap(failure));
         }
     }
 

@@ -99,7 +99,7 @@ final class SessionWriter extends BoundedSendQueue {
     /**
      * @param sender opens the sessions; a write may have the sender of its own client
      * @param maxBlock how long a call may block while the queue is full
-     * @param listener receives the id of each expired session
+     * @param listener receives the id of each expired session; must not block
      */
     SessionWriter(Sender sender, Scheduler timer, Duration timeout, Duration maxBlock, LongConsumer listener) {
         super(sender, timer, timeout, maxBlock);
@@ -224,13 +224,12 @@ final class SessionWriter extends BoundedSendQueue {
         if (isFirst) {
             expired(numbered.session, numbered.sequence);
         }
-        // Send the next requests first, because callbacks of the response may take long.
-        run(steps);
+        steps.forEach(Runnable::run);
         if (response != null) {
             numbered.write.request().incarnation().ifPresent(own -> own.update(numbered.session.incarnation.disks()));
-            deliver(() -> numbered.write.response().complete(response));
+            numbered.write.response().complete(response);
         } else if (!again && cause != null) {
-            deliver(() -> numbered.write.response().completeExceptionally(cause));
+            numbered.write.response().completeExceptionally(cause);
         }
     }
 
@@ -239,11 +238,7 @@ final class SessionWriter extends BoundedSendQueue {
         if (!old.hasServed) {
             timer.later(PAUSE.toNanos(), this::open);
         }
-        try {
-            listener.accept(old.id);
-        } catch (RuntimeException failure) {
-            logger.warn("the listener for expired sessions failed session={}", old.id, failure);
-        }
+        listener.accept(old.id);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftlite.client.http;
 
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.common.Durations;
 import io.raftlite.common.HttpRetries;
 import io.raftlite.common.HttpUpgrade;
@@ -23,10 +24,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -63,9 +64,8 @@ public final class HttpCaller implements AutoCloseable {
     /** Leaves threads for requests while the allowed numbers of waiters, long polls and callbacks all block. */
     private static final int MAX_THREADS = 4_096;
 
-    /** Runs the tasks that are due after a close. They may run callbacks, which must not block the timer of all clients. */
-    private static final Executor AFTER_CLOSE = new ThreadPoolExecutor(
-            0, MAX_THREADS, 100, TimeUnit.MILLISECONDS, new SynchronousQueue<>(), HttpCaller::newThread);
+    /** How long a close waits for the releases of locks that are in flight. */
+    private static final Duration MAX_RELEASE = Duration.ofSeconds(1);
 
     private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
     public static final int MAX_BODY_BYTES = 64 << 20;
@@ -149,7 +149,10 @@ public final class HttpCaller implements AutoCloseable {
 
     private final Duration timeout;
     private final OkHttpClient client;
-    private final ExecutorService threads;
+    private final ThreadPoolExecutor threads;
+    private final Callbacks callbacks;
+    private final Set<CompletableFuture<NodeResponse>> releases;
+
     /** Parsed addresses; parsing one takes longer than sending a small request. */
     private final Map<URI, HttpUrl> addresses = new ConcurrentHashMap<>();
 
@@ -165,6 +168,7 @@ public final class HttpCaller implements AutoCloseable {
 
     private volatile Listener listener = new Listener() {};
     private volatile boolean closed;
+    private volatile boolean isDisconnected;
 
     private HttpCaller(HttpCaller owner, Endpoints endpoints) {
         this.owner = owner;
@@ -172,6 +176,8 @@ public final class HttpCaller implements AutoCloseable {
         this.timeout = owner.timeout;
         this.endpoints = endpoints;
         this.threads = owner.threads;
+        this.callbacks = owner.callbacks;
+        this.releases = owner.releases;
         this.client = owner.client;
         this.listener = owner.listener;
         this.routes = owner.routes;
@@ -198,6 +204,8 @@ public final class HttpCaller implements AutoCloseable {
         this.endpoints = endpoints;
         this.threads = new ThreadPoolExecutor(
                 0, MAX_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), HttpCaller::newThread);
+        this.callbacks = new Callbacks(this::execute);
+        this.releases = ConcurrentHashMap.newKeySet();
         Dispatcher dispatcher = new Dispatcher(threads);
         // Most requests go to the leader, which is one host. With a lower limit for each host, OkHttp would search all
         // waiting requests after each response.
@@ -218,7 +226,7 @@ public final class HttpCaller implements AutoCloseable {
                 .dns(host -> dns.lookup(host, hosts(endpoints)))
                 // By default, all but five idle ones are closed, and many callers would open new ones all the time.
                 .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))
-                .addInterceptor(HttpCaller::unlessLate)
+                .addInterceptor(this::unlessLate)
                 .addInterceptor(routes)
                 .addNetworkInterceptor(new SocketInterceptor())
                 .addNetworkInterceptor(HttpCaller::withoutRetry)
@@ -245,8 +253,11 @@ public final class HttpCaller implements AutoCloseable {
                 .toList();
     }
 
-    /** Fails a request whose deadline has passed in the queue, so that it is certainly not sent. */
-    private static Response unlessLate(Interceptor.Chain chain) throws IOException {
+    /** Fails a request whose deadline has passed in the queue, or whose client is closed, so that it is certainly not sent. */
+    private Response unlessLate(Interceptor.Chain chain) throws IOException {
+        if (isDisconnected) {
+            throw new IOException("the client is closed");
+        }
         Timeout timeout = chain.call().timeout();
         if (timeout.hasDeadline() && timeout.deadlineNanoTime() - System.nanoTime() <= 0) {
             progress(chain.call()).isLate = true;
@@ -302,6 +313,10 @@ public final class HttpCaller implements AutoCloseable {
         }
     }
 
+    public Callbacks callbacks() {
+        return callbacks;
+    }
+
     public MemberRoutes routes() {
         return routes;
     }
@@ -313,9 +328,11 @@ public final class HttpCaller implements AutoCloseable {
         return password == null ? security.authorization(node) : Optional.of(password);
     }
 
-    /** Sends a GET; the future may fail with an {@link HttpFailure}. */
+    /** Sends a GET; the future may fail with an {@link HttpFailure}. Its callbacks may block. */
     public CompletableFuture<NodeResponse> get(URI node, String pathAndQuery, Duration callTimeout) {
-        return call(node, ClientRequest.get(pathAndQuery), pathAndQuery, fixed(node, callTimeout));
+        Call call = prepare(request(node, pathAndQuery), fixed(node, callTimeout));
+        // A request counts against the limit until OkHttp's callback returns.
+        return enqueue(call, response -> read(node, Optional.empty(), response), this::execute);
     }
 
     private AttemptDeadline fixed(URI node, Duration callTimeout) {
@@ -323,32 +340,35 @@ public final class HttpCaller implements AutoCloseable {
         return new AttemptDeadline(this, node, deadline, deadline);
     }
 
-    /** Sends a request to the given path, which may have a parameter against forwarding. */
+    /** Sends a request to the given path, which may have a parameter against forwarding. The future's callbacks must not block. */
+    @SuppressWarnings("CollectionUndefinedEquality") // The set compares its futures by identity.
     public CompletableFuture<NodeResponse> call(
             URI node, ClientRequest clientRequest, String pathAndQuery, AttemptDeadline deadline) {
-        CompletableFuture<NodeResponse> result = new CompletableFuture<>();
-        Runnable task = () -> {
-            try {
-                result.complete(callBlocking(node, clientRequest, pathAndQuery, deadline));
-            } catch (HttpFailure failure) {
-                result.completeExceptionally(failure);
-            }
-        };
+        Call call = prepare(request(node, pathAndQuery), clientRequest, deadline);
         if (clientRequest.mayWait()) {
-            // A long poll gets its own thread, and does not count against the limit of requests.
-            execute(task);
-        } else if (clientRequest.isRelease() && !Thread.currentThread().isInterrupted()) {
-            // The caller waits for it anyway, and waking another thread takes time.
-            task.run();
-        } else {
-            enqueue(node, clientRequest, prepare(request(node, pathAndQuery), clientRequest, deadline), result);
+            return poll(node, clientRequest, call);
+        }
+        CompletableFuture<NodeResponse> result = enqueue(
+                call,
+                response -> read(node, clientRequest.incarnation(), response),
+                bookkeeping -> Callbacks.collect(bookkeeping).forEach(callbacks::execute));
+        if (clientRequest.isRelease()) {
+            releases.add(result);
+            var unused = result.whenComplete((response, failure) -> releases.remove(result));
         }
         return result;
     }
 
     /** Sends a long poll on a thread of its own. Canceling the future closes the connection. */
     public CompletableFuture<NodeResponse> poll(URI node, ClientRequest clientRequest, Duration callTimeout) {
-        Call call = prepare(request(node, clientRequest.pathAndQuery()), clientRequest, fixed(node, callTimeout));
+        return poll(
+                node,
+                clientRequest,
+                prepare(request(node, clientRequest.pathAndQuery()), clientRequest, fixed(node, callTimeout)));
+    }
+
+    /** A long poll does not count against the limit of requests. */
+    private CompletableFuture<NodeResponse> poll(URI node, ClientRequest clientRequest, Call call) {
         CompletableFuture<NodeResponse> result = new CompletableFuture<>();
         var unused = result.whenComplete((response, failure) -> {
             if (result.isCancelled()) {
@@ -360,7 +380,8 @@ public final class HttpCaller implements AutoCloseable {
                 if (isClosed()) {
                     call.cancel();
                 }
-                result.complete(read(node, clientRequest, call.execute()));
+                NodeResponse response = read(node, clientRequest.incarnation(), call.execute());
+                callbacks.run(Callbacks.collect(() -> result.complete(response)));
             } catch (IOException cause) {
                 result.completeExceptionally(failure(call, cause));
             }
@@ -389,27 +410,31 @@ public final class HttpCaller implements AutoCloseable {
         return new HttpFailure(reason, progress.isSent);
     }
 
-    private void enqueue(URI node, ClientRequest clientRequest, Call call, CompletableFuture<NodeResponse> result) {
+    private interface ResponseReader {
+        NodeResponse read(Response response) throws IOException;
+    }
+
+    private static CompletableFuture<NodeResponse> enqueue(Call call, ResponseReader reader, Executor completer) {
+        CompletableFuture<NodeResponse> result = new CompletableFuture<>();
         // OkHttp measures a timeout from the end of its queue; a deadline includes the time in the queue.
         call.timeout().deadline(call.timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
-        // A request counts against the limit until its callback returns, and the program's callbacks may block.
-        // So another thread completes the future.
         call.enqueue(new Callback() {
             @Override
             public void onFailure(Call failed, IOException cause) {
-                execute(() -> result.completeExceptionally(failure(call, cause)));
+                completer.execute(() -> result.completeExceptionally(failure(call, cause)));
             }
 
             @Override
             public void onResponse(Call completed, Response response) {
                 try {
-                    NodeResponse whole = read(node, clientRequest, response);
-                    execute(() -> result.complete(whole));
+                    NodeResponse whole = reader.read(response);
+                    completer.execute(() -> result.complete(whole));
                 } catch (IOException cause) {
                     onFailure(call, cause);
                 }
             }
         });
+        return result;
     }
 
     /** Sends a request to the given path, and waits for the response. */
@@ -420,7 +445,7 @@ public final class HttpCaller implements AutoCloseable {
         }
         Call call = prepare(request(node, pathAndQuery), clientRequest, deadline);
         try {
-            return read(node, clientRequest, call.execute());
+            return read(node, clientRequest.incarnation(), call.execute());
         } catch (IOException cause) {
             throw failure(call, cause);
         }
@@ -437,6 +462,10 @@ public final class HttpCaller implements AutoCloseable {
             request.header("Idempotency-Key", clientRequest.idempotencyKey());
         }
         clientRequest.incarnation().ifPresent(own -> own.addHeaderTo(request));
+        return prepare(request, deadline);
+    }
+
+    private Call prepare(Request.Builder request, AttemptDeadline deadline) {
         Call call = client.newCall(request.build());
         call.timeout().timeout(Math.max(1, deadline.leftAtMost().toMillis()), TimeUnit.MILLISECONDS);
         if (deadline.mayMove()) {
@@ -447,35 +476,19 @@ public final class HttpCaller implements AutoCloseable {
 
     /**
      * Runs a blocking task on a thread of this caller. If there is none now, the task waits for one, because the calling thread
-     * has other work. After {@link #close}, it runs on the calling thread, where its requests fail at once.
+     * has other work. That also holds after {@link #close}, which leaves calls to fail.
      */
     public void execute(Runnable task) {
-        execute(task, Runnable::run);
-    }
-
-    private void execute(Runnable task, Executor afterClose) {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-            if (threads.isShutdown()) {
-                afterClose.execute(task);
-            } else {
-                later(THREAD_PAUSE.toNanos(), task);
-            }
+            later(THREAD_PAUSE.toNanos(), task);
         }
     }
 
     /** Runs a task on a thread of this caller after a pause. */
     public void later(long pauseNanos, Runnable task) {
-        Timer.OF_CLIENTS.after(pauseNanos, () -> execute(task, this::runAfterClose));
-    }
-
-    private void runAfterClose(Runnable task) {
-        try {
-            AFTER_CLOSE.execute(task);
-        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-            later(THREAD_PAUSE.toNanos(), task);
-        }
+        Timer.OF_CLIENTS.after(pauseNanos, () -> execute(task));
     }
 
     /** Sets the listener of this caller, and of those that will share its connections. */
@@ -523,9 +536,9 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     /** Reads and closes a response, and records its cluster incarnation. */
-    private NodeResponse read(URI node, ClientRequest clientRequest, Response response) throws IOException {
+    private NodeResponse read(URI node, Optional<KnownIncarnation> ofRequest, Response response) throws IOException {
         try (response) {
-            clientRequest.incarnation().ifPresent(own -> own.updateFrom(response));
+            ofRequest.ifPresent(own -> own.updateFrom(response));
             incarnation().updateFrom(response);
             return read(node, response);
         }
@@ -605,9 +618,17 @@ public final class HttpCaller implements AutoCloseable {
         if (owner != null) {
             return;
         }
+        if (!releases.isEmpty()) {
+            // Otherwise the next waiter for such a lock would wait for the TTL.
+            CompletableFuture<Void> released = CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new));
+            Timer.OF_CLIENTS
+                    .within(MAX_RELEASE, released.exceptionally(failure -> null), null)
+                    .join();
+        }
+        isDisconnected = true;
         client.dispatcher().cancelAll();
         listener.onClose();
-        threads.shutdown();
+        threads.setKeepAliveTime(THREAD_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
         client.connectionPool().evictAll();
     }
 }

@@ -2,6 +2,7 @@ package io.raftlite.client.recipes;
 
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.text.ClientCodes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -74,7 +75,7 @@ final class RecipeSupport {
     /** Returns whether a future completes in this time, normally or not. */
     static boolean completesWithin(CompletableFuture<?> call, long nanos) {
         try {
-            call.get(nanos, TimeUnit.NANOSECONDS);
+            ProgramFuture.internal(call).get(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException interruption) {
             throw interrupted();
         } catch (ExecutionException | TimeoutException noResult) {
@@ -86,7 +87,7 @@ final class RecipeSupport {
     /** Waits for a call without a timeout, because the client applies its own to every call. */
     static <T> T await(CompletableFuture<T> call) {
         try {
-            return call.get();
+            return ProgramFuture.internal(call).get();
         } catch (InterruptedException interruption) {
             throw interrupted();
         } catch (ExecutionException failure) {

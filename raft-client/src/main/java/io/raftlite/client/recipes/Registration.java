@@ -3,6 +3,7 @@ package io.raftlite.client.recipes;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.callbacks.ProgramFuture;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -89,9 +90,8 @@ public final class Registration implements AutoCloseable {
             }
             next = lease;
         }
-        var unused = client.transaction()
-                .set(key, address, next)
-                .submit()
+        var unused = ProgramFuture.internal(
+                        client.transaction().set(key, address, next).submit())
                 .whenComplete((done, failure) -> registered(next, failure));
     }
 

@@ -344,7 +344,8 @@ class BatchStreamTest {
 
     @Test
     void a_callback_that_waits_for_another_command_gets_its_result() throws IOException {
-        CompletableFuture<String> inner = send("a").thenApply(first -> send("a").join());
+        CompletableFuture<String> inner =
+                caller.callbacks().relay(send("a")).thenApply(first -> send("a").join());
 
         respond(read().number, 501);
         respond(read().number, 502);

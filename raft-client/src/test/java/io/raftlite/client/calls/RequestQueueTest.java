@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import java.net.URI;
@@ -27,6 +28,8 @@ class RequestQueueTest {
     private final List<CompletableFuture<NodeResponse>> inFlight = new ArrayList<>();
 
     private final List<Runnable> timers = new ArrayList<>();
+
+    private final Callbacks exit = new Callbacks(task -> new Thread(task).start());
 
     private boolean respondsAtOnce;
 
@@ -117,11 +120,10 @@ class RequestQueueTest {
         RequestQueue queue = queue(Duration.ofMinutes(1));
         CompletableFuture<NodeResponse> first = queue.send(SCAN);
         assertThat(queue.send(SCAN)).isNotDone();
-        CompletableFuture<Boolean> seesFirst = queue.send(SCAN).thenApply(response -> first.isDone());
+        CompletableFuture<Boolean> seesFirst = exit.relay(queue.send(SCAN)).thenApply(response -> first.isDone());
         respondsAtOnce = true;
 
-        inFlight.get(0).complete(RESPONSE);
-        List.copyOf(timers).forEach(Runnable::run);
+        exit.run(Callbacks.collect(() -> inFlight.get(0).complete(RESPONSE)));
 
         assertThat(seesFirst).isCompletedWithValue(true);
     }
@@ -131,8 +133,8 @@ class RequestQueueTest {
     void a_callback_may_wait_for_a_request_that_fails_together_with_its_own(boolean isClosed) {
         RequestQueue queue = queue(Duration.ofNanos(1));
         sendTwo(queue);
-        CompletableFuture<NodeResponse> first = queue.send(SCAN);
-        CompletableFuture<Throwable> second = queue.send(SCAN).handle((response, failure) -> failure);
+        CompletableFuture<NodeResponse> first = exit.relay(queue.send(SCAN));
+        CompletableFuture<Throwable> second = exit.relay(queue.send(SCAN)).handle((response, failure) -> failure);
         CompletableFuture<Throwable> awaited = first.handle(
                 (response, failure) -> second.orTimeout(20, TimeUnit.SECONDS).join());
 

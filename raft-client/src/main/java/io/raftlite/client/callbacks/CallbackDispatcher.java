@@ -1,4 +1,4 @@
-package io.raftlite.client.batch;
+package io.raftlite.client.callbacks;
 
 import io.raftlite.common.Timer;
 import java.util.Set;
@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
  *   thread 3                      result 3, result 4, result 5
  * </pre>
  */
-public final class CallbackDispatcher {
+final class CallbackDispatcher {
     /** Each check for blocked callbacks wakes a thread, so the interval grows while none is slow. */
     private static final long MIN_PAUSE_MILLIS = 5;
 
@@ -70,7 +70,7 @@ public final class CallbackDispatcher {
      * @param continuation the next task of this thread; another thread runs it if a callback takes long
      * @return whether this thread must still run {@code continuation}
      */
-    public boolean dispatch(int size, IntConsumer callback, Runnable continuation) {
+    boolean dispatch(int size, IntConsumer callback, Runnable continuation) {
         Delivery delivery = new Delivery(size, callback, continuation);
         deliveries.add(delivery);
         isBusy = true;
