@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Requests that wait until they can be sent, in order; a subclass decides when that is. Their number and size are
  * limited; a call beyond that is refused, or blocks until there is capacity.
  *
- * <p>Guarded by itself. Steps are chosen under its lock, and run without it, because they send requests and complete
- * futures.
+ * <p>Guarded by itself. Requests are sent under its lock, which keeps their order; sending never blocks. What follows a
+ * response may enter another queue, so those steps run without the lock.
  */
 abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
     private static final long MAX_BYTES = 64L << 20;
@@ -42,8 +43,17 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline);
     }
 
-    /** A queued request; its timeout is already running. */
-    record Waiting(Sender sender, ClientRequest request, Deadline deadline, CompletableFuture<NodeResponse> response) {}
+    /**
+     * A queued request; its timeout is already running.
+     *
+     * @param number counts the requests of the queue
+     */
+    record Waiting(
+            long number,
+            Sender sender,
+            ClientRequest request,
+            Deadline deadline,
+            CompletableFuture<NodeResponse> response) {}
 
     private final Sender sender;
     private final Scheduler timer;
@@ -51,6 +61,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
     private final Duration maxBlock;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private long bytes;
+    private long entered;
     private boolean isTimed;
     private boolean isClosed;
 
@@ -71,7 +82,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
     /** Returns how many requests like this one may wait. */
     abstract int capacity(ClientRequest request);
 
-    /** Returns the next step for the first request, or null if it must wait. The caller holds the lock. */
+    /** Sends the first request, and returns the step that follows; null if it must wait. The caller holds the lock. */
     abstract @Nullable Runnable nextStep();
 
     /** Returns the failure of a request that has timed out in the queue. */
@@ -99,11 +110,19 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         return queued.response;
     }
 
+    /** Returns the step that passes the outcome of a sent request on. */
+    static Runnable then(
+            CompletableFuture<NodeResponse> sent, BiConsumer<@Nullable NodeResponse, @Nullable Throwable> outcome) {
+        return () -> {
+            var unused = sent.whenComplete(outcome);
+        };
+    }
+
     static void fail(List<Waiting> requests, Function<Waiting, Throwable> reason) {
         requests.forEach(request -> request.response.completeExceptionally(reason.apply(request)));
     }
 
-    /** Returns all steps that are possible now. The caller must hold the lock, here and in the next three methods. */
+    /** Sends all that can be sent now, and returns the steps that follow. The caller must hold the lock, here and in the next three methods. */
     List<Runnable> nextSteps() {
         List<Runnable> steps = new ArrayList<>();
         while (!waiting.isEmpty()) {
@@ -129,9 +148,14 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         return first;
     }
 
-    /** Puts a request back at the front, even if the queue is full. */
+    /** Puts a request back before all that have entered later, even if the queue is full. */
     void requeue(Waiting request) {
+        Deque<Waiting> earlier = new ArrayDeque<>();
+        while (!waiting.isEmpty() && waiting.getFirst().number < request.number) {
+            earlier.addFirst(waiting.removeFirst());
+        }
         waiting.addFirst(request);
+        earlier.forEach(waiting::addFirst);
         bytes += sizeBytes(request.request);
     }
 
@@ -151,7 +175,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
                     ErrorCodes.OVERLOADED,
                     "wait for results before you send more, or use RaftClient.Builder.waitForRoom()");
         }
-        Waiting queued = new Waiting(sender, request, Deadline.in(timeout), new CompletableFuture<>());
+        Waiting queued = new Waiting(entered++, sender, request, Deadline.in(timeout), new CompletableFuture<>());
         waiting.addLast(queued);
         bytes += size;
         return queued;

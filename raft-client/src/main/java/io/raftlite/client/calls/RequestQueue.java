@@ -46,13 +46,9 @@ final class RequestQueue extends BoundedSendQueue {
         }
         inFlight++;
         Waiting next = dequeue();
-        return () -> begin(next);
-    }
-
-    private void begin(Waiting next) {
-        var unused = next.sender()
-                .send(next.request(), next.deadline())
-                .whenComplete((response, failure) -> onResponse(next, response, failure));
+        return then(
+                next.sender().send(next.request(), next.deadline()),
+                (response, failure) -> onResponse(next, response, failure));
     }
 
     private void onResponse(Waiting request, @Nullable NodeResponse response, @Nullable Throwable failure) {

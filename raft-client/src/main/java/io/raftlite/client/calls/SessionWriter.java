@@ -68,6 +68,7 @@ final class SessionWriter extends BoundedSendQueue {
         private final KnownIncarnation incarnation;
         private final SessionWindow window;
         private boolean hasServed;
+        private int inFlight;
 
         private OpenSession(long id, KnownIncarnation incarnation) {
             this.id = id;
@@ -90,11 +91,14 @@ final class SessionWriter extends BoundedSendQueue {
     private final Duration timeout;
     private final LongConsumer listener;
 
-    // All fields below are guarded by this object. Requests are sent and futures completed without the lock.
+    // All fields below are guarded by this object. Futures are completed without the lock.
     private @Nullable OpenSession session;
     private @Nullable RaftClientException notOpened;
     private boolean isOpening;
     private long expiries;
+
+    /** Includes the writes of expired sessions. */
+    private int inFlight;
 
     /**
      * @param sender opens the sessions; a write may have the sender of its own client
@@ -127,7 +131,8 @@ final class SessionWriter extends BoundedSendQueue {
             isOpening = true;
             return this::open;
         }
-        if (session == null || !session.window.hasCapacity()) {
+        // A write of an expired session may yet be refused and repeated, and no later one may overtake it.
+        if (session == null || inFlight > session.inFlight || !session.window.hasCapacity()) {
             return null;
         }
         Waiting write = dequeue();
@@ -139,7 +144,11 @@ final class SessionWriter extends BoundedSendQueue {
                             new Refused("the session is of another cluster; nothing was done", OTHER_INCARNATION, ""));
         }
         Numbered next = session.number(write);
-        return () -> begin(next);
+        inFlight++;
+        session.inFlight++;
+        return then(
+                write.sender().send(next.request, write.deadline()),
+                (response, failure) -> completed(next, response, failure));
     }
 
     private void open() {
@@ -190,13 +199,6 @@ final class SessionWriter extends BoundedSendQueue {
                 || reason.code().equals(ErrorCodes.DISK_FULL);
     }
 
-    private void begin(Numbered numbered) {
-        var unused = numbered.write
-                .sender()
-                .send(numbered.request, numbered.write.deadline())
-                .whenComplete((response, failure) -> completed(numbered, response, failure));
-    }
-
     private void completed(Numbered numbered, @Nullable NodeResponse response, @Nullable Throwable failure) {
         Throwable cause = failure == null ? null : ClientFutures.unwrap(failure);
         boolean isExpired = cause instanceof RaftClientException reason
@@ -207,6 +209,8 @@ final class SessionWriter extends BoundedSendQueue {
         List<Runnable> steps;
         synchronized (this) {
             numbered.session.window.completed(numbered.sequence);
+            inFlight--;
+            numbered.session.inFlight--;
             numbered.session.hasServed |= failure == null;
             isFirst = isExpired && session == numbered.session;
             if (isFirst) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,6 +114,23 @@ class RequestQueueTest {
 
         assertThatThrownBy(waiting::join).hasMessageContaining("closed");
         assertThatThrownBy(queue.send(SCAN)::join).hasMessageContaining("closed");
+    }
+
+    @Test
+    void no_other_thread_can_send_while_a_request_leaves_the_queue() {
+        AtomicReference<RequestQueue> queue = new AtomicReference<>();
+        List<Boolean> wasExclusive = new ArrayList<>();
+        BoundedSendQueue.Sender sender = (request, deadline) -> {
+            wasExclusive.add(Thread.holdsLock(queue.get()));
+            inFlight.add(new CompletableFuture<>());
+            return inFlight.get(inFlight.size() - 1);
+        };
+        queue.set(new RequestQueue(sender, 1, (pause, task) -> {}, Duration.ofMinutes(1), Duration.ZERO));
+
+        sendTwo(queue.get());
+        inFlight.get(0).complete(RESPONSE);
+
+        assertThat(wasExclusive).containsExactly(true, true);
     }
 
     @Test

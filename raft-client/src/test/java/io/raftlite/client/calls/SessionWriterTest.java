@@ -492,6 +492,26 @@ class SessionWriterTest {
         }
     }
 
+    @Test
+    void writes_keep_their_order_through_an_expired_session() {
+        Held cluster = new Held();
+        SessionWriter writer = writer(cluster);
+        for (String command : List.of("0", "1", "2", "3")) {
+            var unused = writer.send(ClientRequest.command(command));
+        }
+        cluster.response(1);
+        RaftClientException expired = new RaftClientException.Refused("expired", "session-expired", "");
+
+        cluster.responses.get(2).completeExceptionally(expired);
+        var unused = writer.send(ClientRequest.command("4"));
+        cluster.responses.get(1).completeExceptionally(expired);
+        cluster.responses.get(3).completeExceptionally(expired);
+
+        assertThat(cluster.commands)
+                .map(frame -> (char) frame.get(frame.limit() - 1))
+                .containsExactly('0', '1', '2', '3', '1', '2', '3', '4');
+    }
+
     private static SessionWriter writer(Held cluster) {
         return writer(cluster, Duration.ZERO);
     }
