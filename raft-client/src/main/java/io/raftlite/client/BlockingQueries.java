@@ -130,7 +130,7 @@ final class BlockingQueries {
         @Override
         public CompletableFuture<NodeResponse> read(ByteBuffer query) {
             cluster.requireOpen();
-            return cluster.leader().send(ClientRequest.query(query, ""));
+            return cluster.leader().send(ClientRequest.query(query));
         }
 
         @Override

@@ -246,7 +246,7 @@ public final class ClusterAdmin {
     /** Returns the name and the id of the cluster. */
     public Identity identity() {
         ClusterResponse response =
-                RecordJson.read(ClusterResponse.class, cluster.call(ClientRequest.get(ApiRoute.CLUSTER.path())));
+                RecordJson.read(ClusterResponse.class, cluster.call(ClientRequest.get(ApiRoute.CLUSTER)));
         return new Identity(response.name(), response.clusterId());
     }
 
@@ -371,7 +371,7 @@ public final class ClusterAdmin {
         id.ifPresent(wanted -> body.addProperty("to", wanted));
         JsonObject json;
         try {
-            json = cluster.call(ClientRequest.post(ApiRoute.TRANSFER.path(), body));
+            json = cluster.call(ClientRequest.post(ApiRoute.TRANSFER, body));
         } catch (Refused refused) {
             return status().leader()
                     .filter(leader -> id.equals(Optional.of(leader.id())) || id.equals(Optional.of(leader.name())))
@@ -402,10 +402,10 @@ public final class ClusterAdmin {
     public boolean drain(String id, Duration wait) throws InterruptedException {
         Deadline deadline = Deadline.in(wait);
         URI node = port(id);
-        long leads = leads(node, ClientRequest.put(ApiRoute.DRAIN.path(), new JsonObject()));
+        long leads = leads(node, ClientRequest.put(ApiRoute.DRAIN, "", new JsonObject()));
         while (leads > 0 && !deadline.isOver()) {
             Thread.sleep(POLL_MILLIS);
-            leads = leads(node, ClientRequest.get(ApiRoute.DRAIN.path()));
+            leads = leads(node, ClientRequest.get(ApiRoute.DRAIN));
         }
         return leads == 0;
     }
@@ -416,7 +416,7 @@ public final class ClusterAdmin {
 
     /** Lets a node take leaderships again. */
     public void undrain(String id) {
-        cluster.call(port(id), ClientRequest.delete(ApiRoute.DRAIN.path()));
+        cluster.call(port(id), ClientRequest.delete(ApiRoute.DRAIN, ""));
     }
 
     /**
@@ -428,8 +428,7 @@ public final class ClusterAdmin {
     public boolean pruneGroup(String name, String node) {
         // Checks the name.
         var unused = Endpoint.requireGroup(name);
-        return Json.isTrue(
-                cluster.call(port(node), ClientRequest.delete(ApiRoute.LEFTOVER.prefix() + name)), "deleted");
+        return Json.isTrue(cluster.call(port(node), ClientRequest.delete(ApiRoute.LEFTOVER, name)), "deleted");
     }
 
     /**
@@ -481,8 +480,8 @@ public final class ClusterAdmin {
     /** Makes the leader, if known, or else any node save a snapshot and shorten its log, within ten minutes. */
     public Snapshot snapshot() {
         // The timeout covers finding a node that responds. Saving may then take ten minutes.
-        var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS.path()));
-        return snapshot(cluster.call(ClientRequest.post(ApiRoute.SNAPSHOT.path(), new JsonObject())));
+        var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS));
+        return snapshot(cluster.call(ClientRequest.post(ApiRoute.SNAPSHOT, new JsonObject())));
     }
 
     /** Makes this node save a snapshot and shorten its log. */
@@ -491,8 +490,8 @@ public final class ClusterAdmin {
                 .map(NodeStatus::url)
                 .orElseThrow(() ->
                         new Refused("there is no node '" + id + "'", ClientCodes.NO_SUCH_NODE, Advice.SEE_STATUS));
-        var unused = cluster.call(node, ClientRequest.get(ApiRoute.STATUS.path()));
-        return snapshot(cluster.call(node, ClientRequest.post(ApiRoute.SNAPSHOT.path(), new JsonObject())));
+        var unused = cluster.call(node, ClientRequest.get(ApiRoute.STATUS));
+        return snapshot(cluster.call(node, ClientRequest.post(ApiRoute.SNAPSHOT, new JsonObject())));
     }
 
     private static Snapshot snapshot(JsonObject json) {

@@ -50,7 +50,7 @@ public final class ClusterLog {
         List<Line> lines = new ArrayList<>();
         for (Source node : sources()) {
             long last = lastLines.getOrDefault(node.id(), 0L);
-            cluster.callIfSupported(node.url(), ClientRequest.get(ApiRoute.LOG.path() + "?after=" + last))
+            cluster.callIfSupported(node.url(), ClientRequest.get(ApiRoute.LOG, "?after=" + last))
                     .ifPresent(log -> {
                         for (JsonElement line : Json.array(log, "lines")) {
                             lines.add(new Line(node.name(), line.getAsString()));
@@ -73,7 +73,7 @@ public final class ClusterLog {
         for (Source node : sources()) {
             String problem = "";
             try {
-                cluster.call(node.url(), ClientRequest.post(ApiRoute.LOG.path(), Json.of("level", level)));
+                cluster.call(node.url(), ClientRequest.post(ApiRoute.LOG, Json.of("level", level)));
             } catch (RaftClientException failure) {
                 problem = String.valueOf(failure.getMessage());
             }

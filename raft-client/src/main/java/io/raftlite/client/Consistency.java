@@ -1,7 +1,5 @@
 package io.raftlite.client;
 
-import java.util.Locale;
-
 /** The consistency of a read. */
 public enum Consistency {
     /** The current state, confirmed by a majority. */
@@ -9,10 +7,5 @@ public enum Consistency {
     /** The current state, if the nodes' clocks run at similar speeds. A leader with a lease asks no other node. */
     LEASE,
     /** The state of the node that responds, which may be old. */
-    STALE;
-
-    /** Returns the value of the request parameter. */
-    String word() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+    STALE
 }

@@ -57,7 +57,7 @@ final class ImportLimits {
 
     private static JsonObject rights(AdminRequests cluster) {
         try {
-            return cluster.call(ClientRequest.get(ApiRoute.RIGHTS.path()));
+            return cluster.call(ClientRequest.get(ApiRoute.RIGHTS));
         } catch (Refused refused) {
             // Nodes before release 1.6 lack the route, and a proxy may not pass it.
             if (refused.code().equals(ErrorCodes.NO_SUCH_PATH) || refused.code().equals(ClientCodes.NO_NODE)) {

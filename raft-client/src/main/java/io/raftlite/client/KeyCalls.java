@@ -13,7 +13,6 @@ import io.raftlite.protocol.StoreTransactionResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -81,25 +80,19 @@ final class KeyCalls {
         return !StoreTransactionResult.isTransactionResult(result) || StoreTransactionResult.isDone(result);
     }
 
-    /** Reads any key. As with text, a read with options cannot join a batch. */
+    /** Reads any key.  */
     <T> CompletableFuture<Optional<T>> read(String key, ReadOptions options, Function<byte[], T> value) {
-        Supplier<CompletableFuture<NodeResponse>> request = () -> {
-            StoreRequests.requireKey(key);
-            return Objects.requireNonNull(options, "options").parameters().isEmpty()
-                    ? cluster.commands().send(ClientRequest.value(key), () -> readAlone(key, options))
-                    : cluster.leader().send(readAlone(key, options));
-        };
+        Supplier<CompletableFuture<NodeResponse>> request = () -> cluster.commands()
+                .read(ClientRequest.value(StoreRequests.requireKey(key)), () -> readAlone(key), options);
         return cluster.calls().begin(request, response -> bytes(key, response).map(value), StoreRequests::nothing);
     }
 
     /** Reads a key as the first of its prefix, because a path cannot contain every key. A very long one needs a transaction. */
-    private ClientRequest readAlone(String key, ReadOptions options) {
+    private static ClientRequest readAlone(String key) {
         if (StoreRequests.encode(key).length() > MAX_ENCODED_KEY_LENGTH) {
             return TransactionJson.request(new StoreTransaction(List.of(), List.of(Step.get(key))));
         }
-        ClientRequest first =
-                StoreRequests.scan(key, "", 1, options.parameters().replace('?', '&'));
-        return options.minIndex() > 0 ? first.of(cluster.caller().incarnation()) : first;
+        return StoreRequests.scan(key, "", 1, "");
     }
 
     private static Optional<byte[]> bytes(String key, NodeResponse response) {

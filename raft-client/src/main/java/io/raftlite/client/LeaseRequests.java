@@ -45,8 +45,7 @@ final class LeaseRequests {
     CompletableFuture<NodeResponse> open(List<LeaseState> leases) {
         JsonObject body = leases.size() == 1 ? Json.of("lease", leases.get(0).id()) : ids(leases);
         body.addProperty("ttl", LeaseRenewer.text(leases.get(0).ttl()));
-        return cluster.leader()
-                .send(ClientRequest.post(ApiRoute.LEASES.path(), body).repeatable());
+        return cluster.leader().send(ClientRequest.post(ApiRoute.LEASES, body).repeatable());
     }
 
     private static JsonObject ids(List<LeaseState> leases) {
@@ -72,7 +71,7 @@ final class LeaseRequests {
             ttl = Durations.min(ttl, lease.ttl());
         }
         ClientRequest request =
-                ClientRequest.post(ApiRoute.RENEW_LEASES.path(), ids(leases)).repeatable();
+                ClientRequest.post(ApiRoute.RENEW_LEASES, ids(leases)).repeatable();
         Deadline deadline = Deadline.in(Duration.ofNanos(leftNanos), begunNanos);
         Duration attempt = ttl.dividedBy(ATTEMPT_TIMEOUT_DIVISOR);
         AtomicBoolean hasOutcome = new AtomicBoolean();
@@ -102,7 +101,7 @@ final class LeaseRequests {
         Deadline deadline = Deadline.in(Durations.min(ttl, cluster.timeout()));
         if (StoreRequests.isPlain(key)) {
             return cluster.leader()
-                    .send(StoreRequests.get(key, ReadOptions.LINEARIZABLE), deadline, MAX_ATTEMPT)
+                    .send(StoreRequests.get(key), deadline, MAX_ATTEMPT)
                     .handle((response, failure) -> failure != null
                             && ClientFutures.toClientException(failure).code().equals(ErrorCodes.NOT_FOUND));
         }
@@ -116,7 +115,7 @@ final class LeaseRequests {
     /** Ends a lease. A refusal that may pass is retried for the client's timeout, because others may wait for its keys. */
     CompletableFuture<?> end(LeaseState lease) {
         CompletableFuture<NodeResponse> ended = new CompletableFuture<>();
-        ClientRequest request = ClientRequest.delete(ApiRoute.LEASE.prefix() + lease.id());
+        ClientRequest request = ClientRequest.delete(ApiRoute.LEASE, lease.id());
         retryRefusal(request, cluster.leader().send(request), Deadline.in(cluster.timeout()), ended);
         return ended;
     }

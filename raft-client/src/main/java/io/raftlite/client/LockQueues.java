@@ -59,8 +59,10 @@ final class LockQueues {
     /** Returns the request for the first waiter. Nodes of release 1.0 also return keys that are not waiters. */
     static ClientRequest first(String queue) {
         String name = StoreRequests.encode(StoreRequests.requirePlainKey(queue));
-        return ClientRequest.get(ApiRoute.KEYS.path() + "?leased=true&binary=true&limit=100&prefix=" + name
-                + "%2F&after=" + name + StoreRequests.encode(BEFORE_ALL));
+        return ClientRequest.get(
+                ApiRoute.KEYS,
+                "?leased=true&binary=true&limit=100&prefix=" + name + "%2F&after=" + name
+                        + StoreRequests.encode(BEFORE_ALL));
     }
 
     /** Returns the text of the lock's holder. Other queues may have names that begin like this one. */

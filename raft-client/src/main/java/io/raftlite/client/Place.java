@@ -10,6 +10,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RequestOptions;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
@@ -68,7 +69,7 @@ public final class Place implements AutoCloseable {
     Place(ClientContext cluster, String queue, String text, Lease lease, Duration atMost) {
         this.cluster = cluster;
         this.queue = queue;
-        this.path = ApiRoute.LOCK.prefix() + StoreRequests.encode(queue).replace("%2F", "/");
+        this.path = StoreRequests.encode(queue).replace("%2F", "/");
         this.text = text;
         this.lease = lease;
         this.deadline = Deadline.in(atMost);
@@ -155,8 +156,8 @@ public final class Place implements AutoCloseable {
 
     /** Takes the place at the end of the queue; when repeated, it returns the same one. The caller has counted the request. */
     private CompletableFuture<NodeResponse> enqueue() {
-        ClientRequest request =
-                ClientRequest.post(path + "?lease=" + lease.id(), text).keyed(idempotencyKey);
+        ClientRequest request = ClientRequest.post(ApiRoute.LOCK, path + "?lease=" + lease.id(), text)
+                .keyed(idempotencyKey);
         return send(request, Duration.ZERO).whenComplete((response, failure) -> {
             if (failure != null && !(ClientFutures.toClientException(failure) instanceof OutcomeUnknown)) {
                 possibleEnqueues.decrementAndGet();
@@ -165,8 +166,7 @@ public final class Place implements AutoCloseable {
     }
 
     private ClientRequest pollRequest(long known, Duration wait) {
-        return ClientRequest.get(
-                path + "/" + known + (wait.toMillis() == 0 ? "" : "?" + ClientRequest.WAIT + wait.toMillis() + "ms"));
+        return ClientRequest.get(ApiRoute.LOCK, path + "/" + known).with(RequestOptions.waiting(wait));
     }
 
     private void onResponse(@Nullable NodeResponse response, @Nullable Throwable failure) {
@@ -274,7 +274,7 @@ public final class Place implements AutoCloseable {
             possibleEnqueues.incrementAndGet();
         }
         CompletableFuture<NodeResponse> sent =
-                known == 0 ? enqueue() : send(ClientRequest.delete(path + "/" + known), Duration.ZERO);
+                known == 0 ? enqueue() : send(ClientRequest.delete(ApiRoute.LOCK, path + "/" + known), Duration.ZERO);
         var unused = sent.whenComplete((response, failure) -> {
             if (response != null && known == 0) {
                 token = Json.number(response.json(), "token");

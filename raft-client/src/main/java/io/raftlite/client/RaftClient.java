@@ -1,6 +1,5 @@
 package io.raftlite.client;
 
-import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.batch.BatchCaller;
@@ -177,7 +176,7 @@ public final class RaftClient implements AutoCloseable {
 
     /** Sends a query to any state machine. The bytes are copied. */
     public CompletableFuture<Answer> read(ByteBuffer query, ReadOptions options) {
-        return call(() -> query(query, options), RaftClient::answer);
+        return callStateMachine(() -> query(query, options), answer -> answer);
     }
 
     /**
@@ -219,14 +218,9 @@ public final class RaftClient implements AutoCloseable {
         return 1;
     }
 
-    ClientRequest query(ByteBuffer query, ReadOptions options) {
-        String parameters = Objects.requireNonNull(options, "options").parameters();
-        return ofThisLog(ClientRequest.query(query, parameters), options);
-    }
-
-    /** Binds a read with a minimum index to the incarnation, because another cluster may never reach that index. */
-    private ClientRequest ofThisLog(ClientRequest read, ReadOptions options) {
-        return options.minIndex() > 0 ? read.of(caller.incarnation()) : read;
+    CompletableFuture<NodeResponse> query(ByteBuffer query, ReadOptions options) {
+        ClientRequest frame = ClientRequest.query(query);
+        return cluster.commands().read(frame, () -> frame, options);
     }
 
     /**
@@ -241,8 +235,9 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /** Sends a request to any state machine. */
-    <T> CompletableFuture<T> callStateMachine(Supplier<ClientRequest> request, Function<Answer, T> done) {
-        return call(request, response -> done.apply(answer(response)));
+    <T> CompletableFuture<T> callStateMachine(
+            Supplier<CompletableFuture<NodeResponse>> request, Function<Answer, T> done) {
+        return cluster.calls().begin(request, response -> done.apply(answer(response)));
     }
 
     private static Answer answer(NodeResponse response) {
@@ -332,10 +327,12 @@ public final class RaftClient implements AutoCloseable {
         if (!StoreRequests.isPlain(key)) {
             return keys.read(key, options, value -> StoreValues.text(key, value));
         }
-        return call(
-                () -> ofThisLog(StoreRequests.get(key, options), options),
-                response -> Optional.of(StoreRequests.applied(response).result()),
-                StoreRequests::nothing);
+        return cluster.calls()
+                .begin(
+                        () -> cluster.commands()
+                                .read(StoreRequests.get(key), () -> StoreRequests.getAlone(key), options),
+                        response -> Optional.of(StoreRequests.applied(response).result()),
+                        StoreRequests::nothing);
     }
 
     /** Returns the bytes of a key's value, with a linearizable read; empty if it has none. Those of a text are UTF-8. */
@@ -580,12 +577,7 @@ public final class RaftClient implements AutoCloseable {
         return cluster.calls().begin(() -> execute(request.get()), done);
     }
 
-    private <T> CompletableFuture<T> call(
-            Supplier<ClientRequest> request, Function<NodeResponse, T> done, Function<No, T> no) {
-        return cluster.calls().begin(() -> execute(request.get()), done, no);
-    }
-
-    private CompletableFuture<NodeResponse> execute(ClientRequest request) {
+    CompletableFuture<NodeResponse> execute(ClientRequest request) {
         return cluster.commands().send(request);
     }
 

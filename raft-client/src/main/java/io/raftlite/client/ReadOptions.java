@@ -25,12 +25,4 @@ public record ReadOptions(Consistency consistency, long minIndex) {
     public static ReadOptions after(Applied write, Consistency consistency) {
         return new ReadOptions(consistency, write.index());
     }
-
-    /** Returns the parameters of the request; empty for the defaults. */
-    String parameters() {
-        if (equals(LINEARIZABLE)) {
-            return "";
-        }
-        return "?consistency=" + consistency.word() + (minIndex > 0 ? "&minIndex=" + minIndex : "");
-    }
 }

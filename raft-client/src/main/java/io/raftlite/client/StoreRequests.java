@@ -38,7 +38,7 @@ final class StoreRequests {
     }
 
     static ClientRequest command(String command, String idempotencyKey) {
-        return keyed(ClientRequest.command(requireText("command", command), ""), idempotencyKey);
+        return keyed(ClientRequest.single(requireText("command", command)), idempotencyKey);
     }
 
     /** Adds the idempotency key of a program to a request of any kind. */
@@ -71,7 +71,7 @@ final class StoreRequests {
         JsonObject body = Json.of("key", key);
         expected.ifPresent(text -> body.addProperty("expected", text));
         body.addProperty("value", value);
-        return ClientRequest.post(ApiRoute.COMPARE_AND_SET.path(), body)
+        return ClientRequest.post(ApiRoute.COMPARE_AND_SET, body)
                 .keyed(UUID.randomUUID().toString());
     }
 
@@ -80,10 +80,12 @@ final class StoreRequests {
     }
 
     /** Uses a command, because a path cannot contain every key: {@code ..} would lead to another path. */
-    static ClientRequest get(String key, ReadOptions options) {
-        String command = "GET " + requirePlainKey(key);
-        String parameters = Objects.requireNonNull(options, "options").parameters();
-        return parameters.isEmpty() ? ClientRequest.command(command) : ClientRequest.command(command, parameters);
+    static ClientRequest get(String key) {
+        return ClientRequest.command("GET " + requirePlainKey(key));
+    }
+
+    static ClientRequest getAlone(String key) {
+        return ClientRequest.single("GET " + key);
     }
 
     static ClientRequest scan(String prefix, String after, int limit, String parameters) {
@@ -92,9 +94,11 @@ final class StoreRequests {
                     "a page has 1 to 1,000 keys, not " + limit,
                     "ask for the next page after the last key: KeyPage.next()");
         }
-        return ClientRequest.get(ApiRoute.KEYS.path() + "?prefix=" + encode(requireText("prefix", prefix)) + "&after="
-                + encode(requireText("key after which to begin", after)) + "&limit=" + limit + "&binary=true"
-                + parameters);
+        return ClientRequest.get(
+                ApiRoute.KEYS,
+                "?prefix=" + encode(requireText("prefix", prefix)) + "&after="
+                        + encode(requireText("key after which to begin", after)) + "&limit=" + limit + "&binary=true"
+                        + parameters);
     }
 
     static String encode(String text) {

@@ -14,7 +14,6 @@ import java.util.UUID;
 
 /** A transaction as a request of its own with an idempotency key, for a client without sessions, and for older nodes. */
 final class TransactionJson {
-    private static final String PATH = ApiRoute.TRANSACTION.path() + "?binary=true";
 
     private TransactionJson() {}
 
@@ -28,7 +27,8 @@ final class TransactionJson {
         JsonArray steps = new JsonArray();
         transaction.steps().forEach(step -> steps.add(of(step)));
         body.add("then", steps);
-        return ClientRequest.post(PATH, body).keyed(UUID.randomUUID().toString());
+        return ClientRequest.post(ApiRoute.TRANSACTION, "?binary=true", body)
+                .keyed(UUID.randomUUID().toString());
     }
 
     private static JsonObject of(Condition condition) {

@@ -28,13 +28,14 @@ public final class TypedClient<C, R> {
 
     /** Replicates and applies a command once. */
     public CompletableFuture<R> submit(C command) {
-        return client.callStateMachine(() -> ClientRequest.command(bytes(command)), this::result);
+        return client.callStateMachine(() -> client.execute(ClientRequest.command(bytes(command))), this::result);
     }
 
     /** Replicates and applies a command once, like {@link RaftClient#submit(ByteBuffer, String)}. */
     public CompletableFuture<R> submit(C command, String idempotencyKey) {
         return client.callStateMachine(
-                () -> StoreRequests.keyed(ClientRequest.single(bytes(command)), idempotencyKey), this::result);
+                () -> client.execute(StoreRequests.keyed(ClientRequest.single(bytes(command)), idempotencyKey)),
+                this::result);
     }
 
     /** Sends a linearizable query. */

@@ -7,6 +7,7 @@ import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.RequestOptions;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
@@ -38,7 +39,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
     /** The waiters of a lock are keys with a lease: its name, a slash, and the token. */
     private static final Pattern WAITER_KEY = Pattern.compile("(.+)/(\\d{20})", Pattern.DOTALL);
 
-    private static final String KEYS = ApiRoute.KEYS.path() + "?leased=true&binary=true&limit=1000";
+    private static final String KEYS = "?leased=true&binary=true&limit=1000";
 
     /**
      * The clients of a node.
@@ -93,15 +94,17 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
         List<Node> nodes = new ArrayList<>();
         ClusterStatus status = StatusCollector.status(cluster);
         for (NodeStatus node : NodeStatuses.reachable(status)) {
-            cluster.callIfSupported(node.url(), ClientRequest.get(ApiRoute.CLIENTS.path()))
+            cluster.callIfSupported(node.url(), ClientRequest.get(ApiRoute.CLIENTS))
                     .ifPresent(clients -> nodes.add(node(node.name(), clients)));
         }
         Optional<NodeStatus> witness = NodeStatuses.reachable(status).stream()
                 .filter(node -> status.health() == ClusterStatus.Health.UNAVAILABLE)
                 .max(Comparator.comparing(NodeStatus::appliedIndex));
         List<Lock> locks = locksIfReadable(query -> witness.isPresent()
-                ? cluster.call(witness.get().url(), ClientRequest.get(query + "&consistency=stale"))
-                : cluster.call(ClientRequest.get(query)));
+                ? cluster.call(
+                        witness.get().url(),
+                        ClientRequest.get(ApiRoute.KEYS, query).with(RequestOptions.of(Consistency.STALE)))
+                : cluster.call(ClientRequest.get(ApiRoute.KEYS, query)));
         return new Usage(nodes, locks, witness.map(NodeStatus::name).orElse(""));
     }
 
@@ -138,7 +141,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
 
     static List<Lock> locks(AdminRequests cluster, String prefix) {
         String parameter = "&prefix=" + StoreRequests.encode(StoreRequests.requireText("prefix", prefix));
-        return listLocks(query -> cluster.call(ClientRequest.get(query + parameter)));
+        return listLocks(query -> cluster.call(ClientRequest.get(ApiRoute.KEYS, query + parameter)));
     }
 
     /** Lists the locks; nodes with another state machine have none. */

@@ -17,8 +17,7 @@ class ClientRequestTest {
     void a_snapshot_may_take_longer_than_the_timeout() {
         Duration second = Duration.ofSeconds(1);
 
-        assertThat(ClientRequest.post(ApiRoute.SNAPSHOT.path(), new JsonObject())
-                        .attemptTimeout(second, second))
+        assertThat(ClientRequest.post(ApiRoute.SNAPSHOT, new JsonObject()).attemptTimeout(second, second))
                 .isEqualTo(Duration.ofMinutes(10));
     }
 
@@ -43,7 +42,7 @@ class ClientRequestTest {
 
     @Test
     void a_change_of_the_catalog_gets_longer_attempts_if_there_is_time_for_three() {
-        ClientRequest create = ClientRequest.put(ApiRoute.CATALOG.path() + "/orders", Json.of("kind", "store"));
+        ClientRequest create = ClientRequest.put(ApiRoute.GROUP, "orders", Json.of("kind", "store"));
         Duration usual = Duration.ofSeconds(3);
 
         assertThat(create.attemptTimeout(Duration.ofSeconds(30), usual)).hasSeconds(6);

@@ -8,6 +8,7 @@ import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
+import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderCallerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final ClientRequest REQUEST = ClientRequest.get("/api/v1/kv");
+    private static final ClientRequest REQUEST = ClientRequest.get(ApiRoute.KEYS);
 
     private final FakeNode first = node();
     private final FakeNode second = node();

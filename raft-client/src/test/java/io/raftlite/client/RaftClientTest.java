@@ -183,17 +183,20 @@ class RaftClientTest {
 
     @Test
     void read_says_how_fresh_it_wants_the_response() {
-        first.on("/submit", ok("OK", 7, 2));
+        first.on("/submit", ok("OK", 7, 2), ok("old", 6, 2), ok("1", 7, 2));
 
         try (RaftClient client = client(first.url())) {
             Applied write = client.submit("SET x=1").join();
-            client.get("x", ReadOptions.after(write, Consistency.LINEARIZABLE)).join();
+            assertThat(client.get("x", ReadOptions.after(write, Consistency.LINEARIZABLE))
+                            .join())
+                    .contains("1");
             client.get("x", new ReadOptions(Consistency.STALE, 0)).join();
         }
 
         assertThat(first.received("/submit"))
                 .extracting(FakeNode.Received::pathAndQuery)
                 .containsExactly(
+                        "/submit?forward=false",
                         "/submit?forward=false",
                         "/submit?consistency=linearizable&minIndex=7&forward=false",
                         "/submit?consistency=stale&forward=false");

@@ -18,6 +18,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -130,7 +131,8 @@ final class SimAdminRequests implements AdminRequests {
 
     @Override
     public CompletableFuture<NodeResponse> get(URI node, String path, Duration timeout) {
-        return inThread(() -> requireResponse(node, run.operator().client().attempt(node, ClientRequest.get(path))));
+        return inThread(() -> requireResponse(
+                node, run.operator().client().attempt(node, ClientRequest.get(ApiRoute.INDEX, path.substring(1)))));
     }
 
     @Override

@@ -115,7 +115,7 @@ public interface AdminRequests extends AutoCloseable {
     default void findGroup() {
         if (endpoints().leader().isEmpty()
                 && !Endpoint.groupPath(endpoints().all().get(0)).isEmpty()) {
-            var unused = call(ClientRequest.get(ApiRoute.CLUSTER.path()));
+            var unused = call(ClientRequest.get(ApiRoute.CLUSTER));
         }
     }
 

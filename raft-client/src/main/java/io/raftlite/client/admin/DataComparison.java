@@ -8,6 +8,7 @@ import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.doctor.UnreachableReason;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.DigestResponse;
 import io.raftlite.protocol.ErrorCodes;
@@ -66,7 +67,7 @@ public final class DataComparison {
     }
 
     private static List<Asked> ask(AdminRequests cluster, List<NodeStatus> nodes, long index) {
-        ClientRequest request = ClientRequest.get(DigestComparison.PATH + index);
+        ClientRequest request = ClientRequest.get(ApiRoute.DIGEST, "?index=" + index);
         List<CompletableFuture<Asked>> futures = nodes.stream()
                 .map(node -> node.reachable()
                         ? cluster.send(node.url(), request)

@@ -60,7 +60,8 @@ public record GroupChanges(AdminRequests cluster) {
             try {
                 return await(
                         ClientRequest.put(
-                                path(name) + "?index="
+                                ApiRoute.GROUP,
+                                Endpoint.requireGroup(name) + "?index="
                                         + read(name, this::anyCatalog).index(),
                                 body),
                         deadline);
@@ -121,7 +122,7 @@ public record GroupChanges(AdminRequests cluster) {
     static ClientRequest moveRequest(String name, String id, String from, String to) {
         JsonObject body = Json.of("from", from);
         body.addProperty("to", to);
-        return ClientRequest.post(pathWithId(name, id), body).repeatable();
+        return ClientRequest.post(ApiRoute.GROUP, nameWithId(name, id), body).repeatable();
     }
 
     /** Deletes a group. With {@code mustExist}, it fails if there is neither the group nor a copy that an earlier delete has left. */
@@ -134,7 +135,7 @@ public record GroupChanges(AdminRequests cluster) {
                     ClientCodes.UNKNOWN_GROUP,
                     Advice.of("an earlier delete may have completed; see which groups there are: ", Advice.GROUPS));
         }
-        return await(ClientRequest.delete(pathWithId(name, target.id())), deadline);
+        return await(ClientRequest.delete(ApiRoute.GROUP, nameWithId(name, target.id())), deadline);
     }
 
     /** @param copy returns a copy of the catalog, for nodes of release 1.2, which have no linearizable read of it */
@@ -150,12 +151,13 @@ public record GroupChanges(AdminRequests cluster) {
     }
 
     private CatalogResponse.Entry entry(String name) {
-        return RecordJson.read(CatalogResponse.Entry.class, call(ClientRequest.get(path(name))));
+        return RecordJson.read(
+                CatalogResponse.Entry.class, call(ClientRequest.get(ApiRoute.GROUP, Endpoint.requireGroup(name))));
     }
 
     /** A stale copy does no harm to a create or a move: a node that checks the target refuses them. */
     private CatalogResponse anyCatalog() {
-        return RecordJson.read(CatalogResponse.class, call(ClientRequest.get(ApiRoute.CATALOG.path())));
+        return RecordJson.read(CatalogResponse.class, call(ClientRequest.get(ApiRoute.CATALOG)));
     }
 
     /** Asks all nodes, because a delete with a stale id would be done without having deleted anything. */
@@ -163,12 +165,8 @@ public record GroupChanges(AdminRequests cluster) {
         return new GroupRequests(cluster).newestCatalog().orElseThrow(GroupChanges::unsupported);
     }
 
-    private static String pathWithId(String name, String id) {
-        return path(name) + "?id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
-    }
-
-    private static String path(String name) {
-        return ApiRoute.GROUP.prefix() + Endpoint.requireGroup(name);
+    private static String nameWithId(String name, String id) {
+        return Endpoint.requireGroup(name) + "?id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
     }
 
     /** A node waits a while before it responds that the work is not done, so the retries need no pause. */

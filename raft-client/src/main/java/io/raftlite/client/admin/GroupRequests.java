@@ -45,6 +45,7 @@ import java.util.stream.Stream;
 /** Lists groups, for {@code ClusterAdmin}. */
 public record GroupRequests(AdminRequests cluster) {
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(3);
+    private static final ClientRequest DETAILS = ClientRequest.get(ApiRoute.GROUPS_OF_NODE, "?details");
 
     /** Limits node discovery: the first round asks the endpoints, each later one the nodes that responses name. */
     private static final int MAX_ROUNDS = 4;
@@ -63,7 +64,7 @@ public record GroupRequests(AdminRequests cluster) {
     /** Asks each node once for both, because each round waits for the nodes that do not respond. */
     Listing listWithOverview() {
         Set<URI> named = new HashSet<>();
-        Map<URI, GroupsResponse> lists = listAtAllNodes(named, GroupsResponse.DETAILS, USUAL_TIMEOUT);
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named, DETAILS, USUAL_TIMEOUT);
         named.removeAll(lists.keySet());
         Optional<CatalogResponse> catalog = newestCatalog(lists);
         return new Listing(combine(lists, catalog, named), Overview.of(catalog, lists.values()));
@@ -95,23 +96,23 @@ public record GroupRequests(AdminRequests cluster) {
 
     /** @param timeout after which a node counts as down, unless the client's own timeout is shorter */
     OverviewResponse overview(Duration timeout) {
-        Map<URI, GroupsResponse> lists = listAtAllNodes(new HashSet<>(), GroupsResponse.DETAILS, timeout);
+        Map<URI, GroupsResponse> lists = listAtAllNodes(new HashSet<>(), DETAILS, timeout);
         return Overview.of(newestCatalog(lists), lists.values());
     }
 
     private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named) {
-        return listAtAllNodes(named, ApiRoute.GROUPS_OF_NODE.path(), USUAL_TIMEOUT);
+        return listAtAllNodes(named, ClientRequest.get(ApiRoute.GROUPS_OF_NODE), USUAL_TIMEOUT);
     }
 
     /** @param named gets the nodes that the responses name */
-    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named, String path, Duration timeout) {
+    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named, ClientRequest request, Duration timeout) {
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
         Set<URI> asked = new HashSet<>();
         List<URI> next = cluster.endpoints().withOtherNodes();
         for (int round = 0; round < MAX_ROUNDS && !next.isEmpty(); round++) {
             asked.addAll(next);
-            lists.putAll(listAtEach(next, path, timeout));
-            if (lists.isEmpty() && !listAtAny(lists, path)) {
+            lists.putAll(listAtEach(next, request.pathAndQuery(), timeout));
+            if (lists.isEmpty() && !listAtAny(lists, request)) {
                 break;
             }
             lists.values().forEach(list -> list.nodes()
@@ -131,8 +132,7 @@ public record GroupRequests(AdminRequests cluster) {
     public boolean awaitHasGroups() {
         return askForGroups().orElseGet(() -> {
             try {
-                return cluster.call(ClientRequest.get(ApiRoute.GROUPS_OF_NODE.path()))
-                        .has("groups");
+                return cluster.call(ClientRequest.get(ApiRoute.GROUPS_OF_NODE)).has("groups");
             } catch (Refused refusal) {
                 return askForGroups().orElseThrow(() -> refusal);
             }
@@ -194,10 +194,9 @@ public record GroupRequests(AdminRequests cluster) {
     }
 
     /** Retries until a node responds, or throws why none does. Returns false if that node has no groups. */
-    private boolean listAtAny(Map<URI, GroupsResponse> lists, String path) {
+    private boolean listAtAny(Map<URI, GroupsResponse> lists, ClientRequest request) {
         try {
-            NodeResponse list =
-                    AdminRequests.await(cluster.send(ClientRequest.get(path), Deadline.in(cluster.timeout())));
+            NodeResponse list = AdminRequests.await(cluster.send(request, Deadline.in(cluster.timeout())));
             lists.put(list.from(), RecordJson.read(GroupsResponse.class, list.json()));
             return true;
         } catch (Refused refusal) {
@@ -294,8 +293,8 @@ public record GroupRequests(AdminRequests cluster) {
                         .thenComparing(list -> list.catalogIndex().getAsLong())))
                 .map(Map.Entry::getKey);
         newest.ifPresent(cluster.endpoints()::setLeader);
-        return newest.map(node ->
-                RecordJson.read(CatalogResponse.class, cluster.call(ClientRequest.get(ApiRoute.CATALOG.path()))));
+        return newest.map(
+                node -> RecordJson.read(CatalogResponse.class, cluster.call(ClientRequest.get(ApiRoute.CATALOG))));
     }
 
     /** Takes the members of each group from the node with the highest term, if possible from its leader. */
@@ -353,8 +352,7 @@ public record GroupRequests(AdminRequests cluster) {
         int purged = 0;
         for (URI node : responding) {
             try {
-                purged += (int)
-                        Json.number(cluster.call(node, ClientRequest.delete(ApiRoute.TRASH.prefix() + name)), "purged");
+                purged += (int) Json.number(cluster.call(node, ClientRequest.delete(ApiRoute.TRASH, name)), "purged");
             } catch (Refused refusal) {
                 if (!refusal.code().equals(ErrorCodes.GROUP_REQUIRED)) {
                     throw refusal;

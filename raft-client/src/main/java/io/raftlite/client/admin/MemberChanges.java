@@ -47,7 +47,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
 
     /** Asks the leader for the members; without a leader, any node. */
     public Members members() {
-        ClientRequest request = ClientRequest.get(ApiRoute.MEMBERS.path());
+        ClientRequest request = ClientRequest.get(ApiRoute.MEMBERS);
         JsonObject json = cluster.call(request);
         Optional<URI> known = RecordJson.read(MembersResponse.class, json)
                 .leader()
@@ -168,9 +168,9 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
         if (index.isPresent()) {
             // After another change, the index would be wrong.
             change.addProperty("index", index.getAsLong());
-            return send(cluster.ofKnownCluster(ClientRequest.post(ApiRoute.MEMBERS.path(), change)), deadline);
+            return send(cluster.ofKnownCluster(ClientRequest.post(ApiRoute.MEMBERS, change)), deadline);
         }
-        return retryOnConflict(() -> send(ClientRequest.post(ApiRoute.MEMBERS.path(), change), deadline), deadline);
+        return retryOnConflict(() -> send(ClientRequest.post(ApiRoute.MEMBERS, change), deadline), deadline);
     }
 
     private Members send(ClientRequest change, Deadline deadline) {
@@ -202,8 +202,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
 
     /** Returns {@link StatusResponse#NONE} if the request fails. */
     private StatusResponse leaderStatus(Deadline deadline) {
-        return AdminRequests.await(
-                StreamingCall.status(cluster.send(ClientRequest.get(ApiRoute.STATUS.path()), deadline)));
+        return AdminRequests.await(StreamingCall.status(cluster.send(ClientRequest.get(ApiRoute.STATUS), deadline)));
     }
 
     /**

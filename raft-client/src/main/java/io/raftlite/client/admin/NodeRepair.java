@@ -295,7 +295,7 @@ public final class NodeRepair {
         CompletableFuture<?> response =
                 switch (state.next()) {
                     case TRANSFER ->
-                        cluster.send(leader.url(), ClientRequest.post(ApiRoute.TRANSFER.path(), new JsonObject()));
+                        cluster.send(leader.url(), ClientRequest.post(ApiRoute.TRANSFER, new JsonObject()));
                     case MOVE_ASIDE -> moveAside(Endpoint.withoutGroup(node), Endpoint.groupName(node));
                     default -> cluster.send(leader.url(), change(state, leader));
                 };
@@ -303,7 +303,7 @@ public final class NodeRepair {
     }
 
     private CompletableFuture<?> moveAside(URI port, String group) {
-        return cluster.send(port, ClientRequest.delete(ApiRoute.DAMAGED.prefix() + group));
+        return cluster.send(port, ClientRequest.delete(ApiRoute.DAMAGED, group));
     }
 
     private CompletableFuture<String> code(String group, CompletableFuture<?> response) {
@@ -316,7 +316,7 @@ public final class NodeRepair {
         change.addProperty("index", leader.response().configurationIndex());
         // The leader hears a member whose files are damaged, and for a moment one that was just wiped.
         change.addProperty("force", true);
-        return ClientRequest.post(ApiRoute.MEMBERS.path(), change);
+        return ClientRequest.post(ApiRoute.MEMBERS, change);
     }
 
     private String failed(String group, Throwable failure) {

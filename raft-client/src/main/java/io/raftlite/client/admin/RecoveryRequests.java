@@ -105,7 +105,7 @@ public record RecoveryRequests(AdminRequests cluster) {
 
     private CompletableFuture<JsonObject> send(URI node, JsonObject body) {
         // A plan changes nothing, so its outcome is never unknown.
-        return cluster.send(node, ClientRequest.post(ApiRoute.RECOVER.path(), body, body.has("confirm")))
+        return cluster.send(node, ClientRequest.post(ApiRoute.RECOVER, body, body.has("confirm")))
                 .thenApply(NodeResponse::json);
     }
 

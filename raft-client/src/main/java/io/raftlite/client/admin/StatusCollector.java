@@ -72,7 +72,7 @@ public final class StatusCollector {
             return false;
         }
         try {
-            var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS.path()));
+            var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS));
         } catch (Refused refusal) {
             if (!refusal.code().equals(ErrorCodes.GROUP_REQUIRED)) {
                 throw refusal;

@@ -18,7 +18,7 @@ public record VersionChanges(AdminRequests cluster) {
     /** Asks every member for its versions. */
     public GroupVersions read() {
         // This finds the nodes of a group, and fails if none responds.
-        var unused = cluster.call(ClientRequest.get(ApiRoute.MEMBERS.path()));
+        var unused = cluster.call(ClientRequest.get(ApiRoute.MEMBERS));
         return survey().versions();
     }
 
@@ -43,8 +43,8 @@ public record VersionChanges(AdminRequests cluster) {
         try {
             return (int) RecordJson.read(
                             UpgradeResponse.class,
-                            cluster.call(ClientRequest.post(ApiRoute.UPGRADE.path(), body)
-                                    .repeatable()))
+                            cluster.call(
+                                    ClientRequest.post(ApiRoute.UPGRADE, body).repeatable()))
                     .inForce();
         } catch (Refused refusal) {
             if (!refusal.code().equals(ErrorCodes.NO_SUCH_PATH)) {

@@ -3,6 +3,8 @@ package io.raftlite.client.batch;
 import io.raftlite.client.http.AttemptDeadline;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.RequestOptions;
+import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,11 +22,12 @@ public final class BatchCaller {
      *
      * @param timeoutClass the number of binary digits of the timeout in milliseconds
      */
-    private record Key(URI node, String path, boolean forwards, int timeoutClass) {
+    private record Key(URI node, ApiRoute route, RequestOptions options, boolean forwards, int timeoutClass) {
         private static Key of(URI node, Attempt attempt) {
             int timeoutClass = Long.SIZE
                     - Long.numberOfLeadingZeros(attempt.deadline().timeout().toMillis());
-            return new Key(node, attempt.request().pathAndQuery(), attempt.forwards(), timeoutClass);
+            return new Key(
+                    node, attempt.request().route(), attempt.request().options(), attempt.forwards(), timeoutClass);
         }
     }
 

@@ -72,7 +72,7 @@ public final class ClientSessions {
                 batches.caller(),
                 shared.endpoints,
                 leader,
-                new CommandSender(leader, shared.session, batches.caller()::isClosed),
+                new CommandSender(leader, shared.session, batches.caller()),
                 new ClientFutures(
                         batches.caller().callbacks(),
                         settings.executor(),

@@ -1,14 +1,18 @@
 package io.raftlite.client.calls;
 
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.ReadOptions;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RequestOptions;
 import io.raftlite.protocol.ErrorCodes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the way of one client's commands and queries: in the session, in a batch without it, or as a request of their own. */
 public final class CommandSender {
@@ -16,15 +20,17 @@ public final class CommandSender {
     private static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaderCaller leader;
+    private final HttpCaller caller;
     private final Optional<SessionWriter> session;
     private final BoundedSendQueue.Sender sender;
     private volatile long fallbackUntilNanos = System.nanoTime();
 
     /** @param session may be shared with other clients of the same group */
-    CommandSender(LeaderCaller leader, Optional<SessionWriter> session, BooleanSupplier isClosed) {
+    CommandSender(LeaderCaller leader, Optional<SessionWriter> session, HttpCaller caller) {
+        this.caller = caller;
         this.leader = leader;
         this.session = session;
-        this.sender = (request, deadline) -> isClosed.getAsBoolean()
+        this.sender = (request, deadline) -> caller.isClosed()
                 ? CompletableFuture.failedFuture(ClientFutures.closed())
                 : leader.send(request, deadline);
     }
@@ -55,6 +61,46 @@ public final class CommandSender {
             }
             return leader.send(fallback.get());
         });
+    }
+
+    /**
+     * Sends a read in a batch. A batch cannot wait for an index, but most nodes have reached it. So only a read that may have seen an earlier
+     * state is repeated.
+     *
+     * @param alone the same read as a request of its own, without options
+     */
+    public CompletableFuture<NodeResponse> read(ClientRequest frame, Supplier<ClientRequest> alone, ReadOptions read) {
+        RequestOptions options = RequestOptions.of(read);
+        if (options.minIndex() == 0) {
+            return readInBatch(frame.with(options), () -> withOptions(alone.get(), options));
+        }
+        // Another cluster may never reach that index, or may have other entries up to it.
+        KnownIncarnation incarnation = caller.incarnation();
+        Supplier<ClientRequest> waiting =
+                () -> withOptions(alone.get(), options).of(incarnation);
+        CompletableFuture<NodeResponse> first =
+                readInBatch(frame.with(RequestOptions.of(options.consistency())).of(incarnation), waiting);
+        return first.handle((response, failure) ->
+                        mayBeBefore(options.minIndex(), response, failure) ? leader.send(waiting.get()) : first)
+                .thenCompose(chosen -> chosen);
+    }
+
+    private CompletableFuture<NodeResponse> readInBatch(ClientRequest frame, Supplier<ClientRequest> alone) {
+        return frame.isStoreFrame() ? send(frame, alone) : send(frame);
+    }
+
+    /** A very long key is read through the log, which needs no options. */
+    private static ClientRequest withOptions(ClientRequest read, RequestOptions options) {
+        return read.isWrite() ? read : read.with(options);
+    }
+
+    /** A rejection by the state machine has no index. */
+    private static boolean mayBeBefore(long index, @Nullable NodeResponse response, @Nullable Throwable failure) {
+        if (response != null) {
+            return response.done().filter(done -> done.index() < index).isPresent();
+        }
+        RaftClientException reason = ClientFutures.toClientException(failure);
+        return !reason.isRetryable() && !reason.code().equals(ErrorCodes.CLUSTER_REPLACED);
     }
 
     public long expiredSessions() {

@@ -48,21 +48,13 @@ public final class LeaderCaller {
         this.caller = batches.caller();
         this.timeout = timeout;
         this.attemptTimeout = attemptTimeout;
-        this.unbatched = new RequestQueue(this::sendUnbatched, MAX_UNBATCHED, caller::later, timeout, maxBlock);
+        this.unbatched = new RequestQueue(this::send, MAX_UNBATCHED, caller::later, timeout, maxBlock);
         this.batched = new RequestQueue(this::send, MAX_BATCHED, caller::later, timeout, maxBlock);
     }
 
     /** Queues a request, and sends it when the limit of requests in flight allows. */
     public CompletableFuture<NodeResponse> send(ClientRequest request) {
         return (request.isBatchable() ? batched : unbatched).send(request);
-    }
-
-    /** A read with options is never batched, so only these requests can be stale reads. */
-    private CompletableFuture<NodeResponse> sendUnbatched(ClientRequest request, Deadline deadline) {
-        LeaderRequest call = new LeaderRequest(batches, endpoints, request, deadline, attemptTimeout, this::learn);
-        return !request.isWrite() && request.pathAndQuery().contains("consistency=stale")
-                ? call.beginStaleRead()
-                : call.begin();
     }
 
     /** Sends a request without queuing it. */

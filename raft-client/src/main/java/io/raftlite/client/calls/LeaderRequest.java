@@ -99,7 +99,10 @@ final class LeaderRequest implements Attempt.Reply {
     private Advice unknownHint = Advice.NONE;
 
     private @Nullable URI currentNode;
+
+    /** Such a read needs no leader, and so stays at the given endpoints. */
     private boolean isStaleRead;
+
     private boolean forwarding;
     private int next;
     private int tried;
@@ -125,6 +128,7 @@ final class LeaderRequest implements Attempt.Reply {
         this.batches = batches;
         this.endpoints = endpoints;
         this.request = request;
+        this.isStaleRead = request.isStaleRead();
         this.deadline = deadline;
         this.attemptTimeout = attemptTimeout;
         this.refreshMembers = refreshMembers;
@@ -134,12 +138,6 @@ final class LeaderRequest implements Attempt.Reply {
     CompletableFuture<NodeResponse> begin() {
         attempt();
         return result;
-    }
-
-    /** Like {@link #begin}, for a read that needs no leader, and so stays at the given endpoints. */
-    CompletableFuture<NodeResponse> beginStaleRead() {
-        isStaleRead = true;
-        return begin();
     }
 
     private Optional<URI> preferredNode() {

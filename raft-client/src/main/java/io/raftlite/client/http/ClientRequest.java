@@ -1,6 +1,7 @@
 package io.raftlite.client.http;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.Consistency;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.ConditionWait;
 import io.raftlite.common.Durations;
@@ -19,7 +20,7 @@ import java.util.Optional;
 /**
  * A request for the leader.
  *
- * @param pathAndQuery the path, with its parameters
+ * @param rest what follows the {@linkplain ApiRoute#prefix prefix} of the route: a name, and the parameters that are no options
  * @param content the body of a POST or a PUT; empty for a GET, and for a write that is a DELETE
  * @param isWrite whether it may change something, so that it must not be repeated while its outcome is unknown
  * @param idempotencyKey the key by which nodes recognise a repeated request; empty for none
@@ -27,22 +28,14 @@ import java.util.Optional;
  * @param incarnation the cluster incarnation that its session or position belongs to; empty if it has neither
  */
 public record ClientRequest(
-        String pathAndQuery,
+        ApiRoute route,
+        String rest,
+        RequestOptions options,
         Optional<RequestContent> content,
         boolean isWrite,
         String idempotencyKey,
         boolean isRepeatable,
         Optional<KnownIncarnation> incarnation) {
-    /** The parameter for a long poll: how long the node may delay its response. */
-    public static final String WAIT = "wait=";
-
-    private static final String[] OF_ANY_MACHINE = ApiRoute.with(Trait.ANY_MACHINE).stream()
-            .map(route -> route.area() + "/")
-            .distinct()
-            .toArray(String[]::new);
-    private static final String[] OF_STORE =
-            ApiRoute.with(Trait.STORE_COMMAND).stream().map(ApiRoute::prefix).toArray(String[]::new);
-
     /** A node reads its whole state for a digest or a snapshot, which may be a database of many gigabytes. */
     private static final Duration WHOLE_STATE_TIMEOUT = Duration.ofMinutes(10);
 
@@ -58,23 +51,32 @@ public record ClientRequest(
         NODE
     }
 
-    ClientRequest(String pathAndQuery, Optional<RequestContent> content, boolean isWrite) {
-        this(pathAndQuery, content, isWrite, "", false, Optional.empty());
+    private ClientRequest(ApiRoute route, String rest, Optional<RequestContent> content, boolean isWrite) {
+        this(route, rest, RequestOptions.NONE, content, isWrite, "", false, Optional.empty());
+    }
+
+    private ClientRequest(ApiRoute route, RequestContent content, boolean isWrite) {
+        this(route, "", Optional.of(content), isWrite);
+    }
+
+    public ClientRequest with(RequestOptions others) {
+        return new ClientRequest(route, rest, others, content, isWrite, idempotencyKey, isRepeatable, incarnation);
     }
 
     /** Returns this request bound to one cluster incarnation. */
     public ClientRequest of(KnownIncarnation cluster) {
-        return new ClientRequest(pathAndQuery, content, isWrite, idempotencyKey, isRepeatable, Optional.of(cluster));
+        return new ClientRequest(
+                route, rest, options, content, isWrite, idempotencyKey, isRepeatable, Optional.of(cluster));
     }
 
     /** Adds an idempotency key if this is a write. */
     public ClientRequest keyed(String key) {
-        return isWrite ? new ClientRequest(pathAndQuery, content, true, key, true, incarnation) : this;
+        return isWrite ? new ClientRequest(route, rest, options, content, true, key, true, incarnation) : this;
     }
 
     /** Marks a write as harmless when it is repeated. */
     public ClientRequest repeatable() {
-        return new ClientRequest(pathAndQuery, content, isWrite, idempotencyKey, true, incarnation);
+        return new ClientRequest(route, rest, options, content, isWrite, idempotencyKey, true, incarnation);
     }
 
     /** Adds the session and the sequence number to a command. */
@@ -82,14 +84,14 @@ public record ClientRequest(
         byte[] frame = CommandFrames.inSession(content.orElseThrow().bytes(), position);
         Optional<RequestContent> numbered =
                 Optional.of(RequestContent.ofFrame(frame, content.get().isReadingWrite()));
-        return new ClientRequest(pathAndQuery, numbered, true, "", true, incarnation);
+        return new ClientRequest(route, rest, options, numbered, true, "", true, incarnation);
     }
 
-    /** Returns whether this command or query can join a batch for the same path. A read with options cannot. */
+    /** Returns whether this command or query can join a batch with the same route and consistency. */
     public boolean isBatchable() {
         return content.isPresent()
                 && content.get().type().equals(CommandFrames.CONTENT_TYPE)
-                && pathAndQuery.indexOf('?') < 0;
+                && options.minIndex() == 0;
     }
 
     /** Returns whether the state machine executes this request and returns a result. */
@@ -99,29 +101,25 @@ public record ClientRequest(
 
     /** Returns whether this is a query for the state machine of an application, which may take any time. */
     public boolean mayBeSlow() {
-        return !isWrite && pathAndQuery.startsWith(ApiRoute.MACHINE_READ.path());
+        return !isWrite && route == ApiRoute.MACHINE_READ;
     }
 
     /** Returns the component that serves this request. */
     public Target target() {
-        if (startsWithAny(OF_ANY_MACHINE)) {
+        if (route.has(Trait.ANY_MACHINE)) {
             return Target.ANY_MACHINE;
         }
-        return startsWithAny(OF_STORE) ? Target.STORE : Target.NODE;
+        return route.has(Trait.STORE_COMMAND) ? Target.STORE : Target.NODE;
     }
 
-    private boolean startsWithAny(String[] prefixes) {
-        for (String prefix : prefixes) {
-            if (pathAndQuery.startsWith(prefix)) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns whether any node can serve this read from its own state. */
+    public boolean isStaleRead() {
+        return !isWrite && options.consistency() == Consistency.STALE;
     }
 
     /** Returns whether the node that is asked serves this request from its own state, whether it leads or not. */
     public boolean isAboutNode() {
-        return pathAndQuery.equals(ApiRoute.SNAPSHOT.path()) || pathAndQuery.equals(ApiRoute.CLUSTER.path());
+        return route == ApiRoute.SNAPSHOT || route == ApiRoute.CLUSTER;
     }
 
     /** Returns the size of the body in bytes. */
@@ -131,12 +129,11 @@ public record ClientRequest(
 
     /** Opens a session. A repeated request does no harm, because unused sessions expire. */
     public static ClientRequest register() {
-        return new ClientRequest(
-                ApiRoute.SESSIONS.path(), Optional.of(RequestContent.of(RequestContent.JSON, "{}")), false);
+        return new ClientRequest(ApiRoute.SESSIONS, RequestContent.of(RequestContent.JSON, "{}"), false);
     }
 
     public boolean opensSession() {
-        return pathAndQuery.equals(ApiRoute.SESSIONS.path());
+        return route == ApiRoute.SESSIONS;
     }
 
     /** Returns whether it must not be sent again while its outcome is unknown. */
@@ -146,13 +143,11 @@ public record ClientRequest(
 
     /** Returns the timeout of one attempt, given the time that is left for all of them, and the usual timeout. */
     public Duration attemptTimeout(Duration left, Duration usual) {
-        if (pathAndQuery.startsWith(ApiRoute.DIGEST.path())
-                || pathAndQuery.equals(ApiRoute.SNAPSHOT.path())
-                || pathAndQuery.equals(ApiRoute.RECOVER.path())) {
+        if (route == ApiRoute.DIGEST || route == ApiRoute.SNAPSHOT || route == ApiRoute.RECOVER) {
             // Another attempt would begin the same work again, beside the first one.
             return left.compareTo(WHOLE_STATE_TIMEOUT) < 0 ? WHOLE_STATE_TIMEOUT : left;
         }
-        if (isWrite && isRepeatable && pathAndQuery.startsWith(ApiRoute.GROUP.prefix())) {
+        if (isWrite && isRepeatable && route == ApiRoute.GROUP) {
             // A follower needs about eight round trips for a change of the catalog. Three attempts still fit.
             Duration longer = Durations.min(left.dividedBy(3), usual.multipliedBy(2));
             return longer.compareTo(usual) > 0 ? longer : Durations.min(left, usual);
@@ -163,15 +158,14 @@ public record ClientRequest(
     /** Creates a command of the store. */
     public static ClientRequest command(String command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8));
-        return new ClientRequest(
-                ApiRoute.SUBMIT_BATCH.path(), Optional.of(RequestContent.frame(bytes)), !isQuery(command));
+        return new ClientRequest(ApiRoute.SUBMIT_BATCH, RequestContent.frame(bytes), !isQuery(command));
     }
 
-    /** Creates a command of the store that will get an idempotency key, or a query with options. */
-    public static ClientRequest command(String command, String parameters) {
+    /** Creates a command or query of the store that joins no batch. */
+    public static ClientRequest single(String command) {
         RequestContent body = RequestContent.of(
                 RequestContent.JSON, Json.of("command", command).toString());
-        return new ClientRequest(ApiRoute.SUBMIT.path() + parameters, Optional.of(body), !isQuery(command));
+        return new ClientRequest(ApiRoute.SUBMIT, body, !isQuery(command));
     }
 
     private static boolean isQuery(String command) {
@@ -182,17 +176,14 @@ public record ClientRequest(
 
     /** Creates a command of any bytes for the log of the store. */
     public static ClientRequest data(byte[] command) {
-        return new ClientRequest(
-                ApiRoute.SUBMIT_BATCH.path(), Optional.of(RequestContent.frame(ByteBuffer.wrap(command))), true);
+        return new ClientRequest(ApiRoute.SUBMIT_BATCH, RequestContent.frame(ByteBuffer.wrap(command)), true);
     }
 
     /** Creates a transaction for a batch. One that only reads needs no session, which a reader's token could not open. */
     public static ClientRequest transaction(StoreTransaction transaction) {
         byte[] frame = CommandFrames.command(CommandFrames.Kind.TRANSACTION, transaction.encoded());
         ClientRequest request = new ClientRequest(
-                ApiRoute.SUBMIT_BATCH.path(),
-                Optional.of(RequestContent.ofFrame(frame, transaction.isReadingWrite())),
-                true);
+                ApiRoute.SUBMIT_BATCH, RequestContent.ofFrame(frame, transaction.isReadingWrite()), true);
         return transaction.isReadOnly() ? request.repeatable() : request;
     }
 
@@ -200,8 +191,7 @@ public record ClientRequest(
     public static ClientRequest value(String key) {
         byte[] frame =
                 CommandFrames.command(CommandFrames.Kind.KEY, ByteBuffer.wrap(key.getBytes(StandardCharsets.UTF_8)));
-        return new ClientRequest(
-                ApiRoute.SUBMIT_BATCH.path(), Optional.of(RequestContent.ofFrame(frame, false)), false);
+        return new ClientRequest(ApiRoute.SUBMIT_BATCH, RequestContent.ofFrame(frame, false), false);
     }
 
     /** Returns whether this is a frame that a node before release 1.7 refuses. */
@@ -211,32 +201,30 @@ public record ClientRequest(
 
     /** Creates a command for any state machine. */
     public static ClientRequest command(ByteBuffer command) {
-        return new ClientRequest(ApiRoute.MACHINE_SUBMIT.path(), Optional.of(RequestContent.frame(command)), true);
+        return new ClientRequest(ApiRoute.MACHINE_SUBMIT, RequestContent.frame(command), true);
     }
 
-    /** Creates a command for any state machine that will get an idempotency key. */
+    /** Creates a command for any state machine that joins no batch. */
     public static ClientRequest single(ByteBuffer command) {
         byte[] copy = new byte[Objects.requireNonNull(command, "bytes").remaining()];
         command.duplicate().get(copy);
-        return new ClientRequest(
-                ApiRoute.MACHINE_SUBMIT.path(), Optional.of(new RequestContent(RequestContent.BYTES, copy)), true);
+        return new ClientRequest(ApiRoute.MACHINE_SUBMIT, new RequestContent(RequestContent.BYTES, copy), true);
     }
 
-    /** Creates a query for any state machine; {@code parameters} has its options. */
-    public static ClientRequest query(ByteBuffer query, String parameters) {
-        return new ClientRequest(
-                ApiRoute.MACHINE_READ.path() + parameters, Optional.of(RequestContent.frame(query)), false);
+    /** Creates a query for any state machine. */
+    public static ClientRequest query(ByteBuffer query) {
+        return new ClientRequest(ApiRoute.MACHINE_READ, RequestContent.frame(query), false);
     }
 
     /** Creates a query that the node delays until the state has changed after an index. */
     public static ClientRequest blockingQuery(ByteBuffer query, long index, Duration wait) {
         return new ClientRequest(
-                ApiRoute.MACHINE_READ.path() + ConditionWait.parameters(index, wait), single(query).content, false);
+                ApiRoute.MACHINE_READ, ConditionWait.parameters(index, wait), single(query).content, false);
     }
 
     /** Asks for the version of the commands that every member knows. */
     public static ClientRequest commonVersion() {
-        return get(ApiRoute.MACHINE_VERSION.path());
+        return get(ApiRoute.MACHINE_VERSION);
     }
 
     /** Combines requests for the same path, and for one cluster, into a batch. */
@@ -252,49 +240,70 @@ public record ClientRequest(
             incarnation = incarnation.isPresent() ? incarnation : request.incarnation;
         }
         RequestContent batch = new RequestContent(CommandFrames.CONTENT_TYPE, frames.array());
-        return new ClientRequest(requests.get(0).pathAndQuery, Optional.of(batch), true, "", false, incarnation);
+        ClientRequest first = requests.get(0);
+        return new ClientRequest(first.route, "", first.options, Optional.of(batch), true, "", false, incarnation);
     }
 
-    public static ClientRequest put(String path, JsonObject body) {
+    public static ClientRequest put(ApiRoute route, String rest, JsonObject body) {
         RequestContent content =
                 new RequestContent(RequestContent.JSON, body.toString().getBytes(StandardCharsets.UTF_8), "PUT", false);
-        return new ClientRequest(path, Optional.of(content), true).repeatable();
+        return new ClientRequest(route, rest, Optional.of(content), true).repeatable();
     }
 
-    public static ClientRequest post(String path, JsonObject body) {
-        return post(path, body, true);
+    public static ClientRequest post(ApiRoute route, JsonObject body) {
+        return post(route, body, true);
     }
 
-    /** Like {@link #post(String, JsonObject)}, also for a request that changes nothing. */
-    public static ClientRequest post(String path, JsonObject body, boolean isWrite) {
-        return new ClientRequest(path, Optional.of(RequestContent.of(RequestContent.JSON, body.toString())), isWrite);
+    /** Like {@link #post(ApiRoute, JsonObject)}, also for a request that changes nothing. */
+    public static ClientRequest post(ApiRoute route, JsonObject body, boolean isWrite) {
+        return new ClientRequest(route, RequestContent.of(RequestContent.JSON, body.toString()), isWrite);
     }
 
-    public static ClientRequest post(String pathAndQuery, String text) {
-        return new ClientRequest(pathAndQuery, Optional.of(RequestContent.of(RequestContent.TEXT, text)), true);
+    public static ClientRequest post(ApiRoute route, String rest, JsonObject body) {
+        return new ClientRequest(
+                route, rest, Optional.of(RequestContent.of(RequestContent.JSON, body.toString())), true);
+    }
+
+    public static ClientRequest post(ApiRoute route, String rest, String text) {
+        return new ClientRequest(route, rest, Optional.of(RequestContent.of(RequestContent.TEXT, text)), true);
     }
 
     /** Creates a DELETE, which is safe to repeat because its path names one resource. */
-    public static ClientRequest delete(String path) {
-        return new ClientRequest(path, Optional.empty(), true).repeatable();
+    public static ClientRequest delete(ApiRoute route, String rest) {
+        return new ClientRequest(route, rest, Optional.empty(), true).repeatable();
     }
 
-    public static ClientRequest get(String pathAndQuery) {
-        return new ClientRequest(pathAndQuery, Optional.empty(), false);
+    public static ClientRequest get(ApiRoute route) {
+        return get(route, "");
+    }
+
+    public static ClientRequest get(ApiRoute route, String rest) {
+        return new ClientRequest(route, rest, Optional.empty(), false);
     }
 
     /** Returns whether this is a long poll, which must not count against the limit of concurrent requests. */
     boolean mayWait() {
-        return pathAndQuery.startsWith(ApiRoute.LOCK.prefix()) && pathAndQuery.contains(WAIT);
+        return options.waitMillis() > 0;
     }
 
     /** Returns whether this request removes a waiter from the queue of a lock. */
     boolean isRelease() {
-        return isWrite && content.isEmpty() && pathAndQuery.startsWith(ApiRoute.LOCK.prefix());
+        return isWrite && content.isEmpty() && route == ApiRoute.LOCK;
+    }
+
+    public String pathAndQuery() {
+        return pathWith(options.parameters());
     }
 
     /** Returns the path with the parameter that makes a follower name the leader instead of forwarding the request. */
     public String withoutForwarding() {
-        return pathAndQuery + (pathAndQuery.indexOf('?') < 0 ? "?" : "&") + "forward=false";
+        List<String> parameters = options.parameters();
+        parameters.add("forward=false");
+        return pathWith(parameters);
+    }
+
+    private String pathWith(List<String> parameters) {
+        String separator = rest.indexOf('?') < 0 ? "?" : "&";
+        return route.prefix() + rest + (parameters.isEmpty() ? "" : separator + String.join("&", parameters));
     }
 }

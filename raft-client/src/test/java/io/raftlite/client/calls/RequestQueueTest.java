@@ -8,6 +8,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequestQueueTest {
     private static final NodeResponse RESPONSE =
             new NodeResponse(URI.create("http://localhost"), NodeResponse.OK, "", "{\"items\":[]}");
-    private static final ClientRequest SCAN = ClientRequest.get("/api/v1/kv");
+    private static final ClientRequest SCAN = ClientRequest.get(ApiRoute.KEYS);
 
     /** The requests that were sent, and have no response yet. */
     private final List<CompletableFuture<NodeResponse>> inFlight = new ArrayList<>();

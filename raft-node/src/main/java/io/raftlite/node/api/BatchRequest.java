@@ -9,6 +9,7 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Problem;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,12 @@ public abstract class BatchRequest {
         if (!gateway.budgets().fitsBatch(items.size())) {
             return overloaded();
         }
-        return needsLeader ? gateway.write(request, this::execute) : gateway.read(this::execute);
+        if (needsLeader) {
+            return gateway.write(request, this::execute);
+        }
+        return request.consistency() == Consistency.STALE
+                ? gateway.readHere(this::execute)
+                : gateway.read(this::execute);
     }
 
     final CompletableFuture<ApiResponse> overloaded() {
