@@ -31,7 +31,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -69,25 +68,28 @@ public final class RaftClient implements AutoCloseable {
     private final ClientSessions sessions;
     private final HttpCaller caller;
     final ClientContext cluster;
-    final BlockingQueries waits;
-    private final LeaseRenewer leases;
-    private final LockQueues places;
+    private final Optional<RaftClient> parent;
     private final KeyCalls keys;
-    private final WatchRegistry watches;
+    private final AtomicReference<@Nullable Coordination> coordination = new AtomicReference<>();
     private final AtomicReference<Thread> exit = new AtomicReference<>();
 
-    private RaftClient(ClientSettings settings, ClientSessions sessions, ClientContext cluster, Semaphore waitSlots) {
+    private RaftClient(
+            ClientSettings settings, ClientSessions sessions, ClientContext cluster, Optional<RaftClient> parent) {
         this.settings = settings;
         this.sessions = sessions;
         this.caller = cluster.caller();
         this.cluster = cluster;
-        this.waits = new BlockingQueries(cluster, waitSlots);
-        this.leases = new LeaseRenewer(cluster);
+        this.parent = parent;
         this.keys = new KeyCalls(cluster);
-        this.places = new LockQueues(cluster);
-        // After a gap, a watch compares two sets of keys. A lower limit would end watches that have room for both.
-        this.watches = new WatchRegistry(
-                cluster, () -> adminRequests().findGroup(), Runtime.getRuntime().maxMemory() / 2);
+    }
+
+    Coordination coordination() {
+        if (coordination.get() == null) {
+            coordination.compareAndSet(
+                    null,
+                    Coordination.of(cluster, () -> adminRequests().findGroup(), parent.map(RaftClient::coordination)));
+        }
+        return Objects.requireNonNull(coordination.get());
     }
 
     /**
@@ -194,7 +196,7 @@ public final class RaftClient implements AutoCloseable {
      */
     public CompletableFuture<Answer> awaitState(ByteBuffer query, Predicate<Answer> condition, Duration timeout) {
         Objects.requireNonNull(query, "query");
-        return waits.await(() -> query, answer -> answer, condition, timeout);
+        return coordination().waits().await(() -> query, answer -> answer, condition, timeout);
     }
 
     /**
@@ -385,7 +387,7 @@ public final class RaftClient implements AutoCloseable {
      * @param ttl how long it lasts without this client: 1 second to 365 days
      */
     public Lease lease(Duration ttl) {
-        return leases.open(ttl, false);
+        return coordination().leases().open(ttl, false);
     }
 
     /**
@@ -393,7 +395,7 @@ public final class RaftClient implements AutoCloseable {
      * closed, so remove them first.
      */
     public Lease sharedLease(Duration ttl) {
-        return leases.open(ttl, true);
+        return coordination().leases().open(ttl, true);
     }
 
     /**
@@ -404,7 +406,7 @@ public final class RaftClient implements AutoCloseable {
      * @param atMost how long to wait until it is the first; then the place is released
      */
     public Place takePlace(String queue, String text, Lease lease, Duration atMost) {
-        return places.take(queue, text, lease, atMost);
+        return coordination().places().take(queue, text, lease, atMost);
     }
 
     /** Returns how long a call may take: {@link Builder#timeout}. */
@@ -432,17 +434,17 @@ public final class RaftClient implements AutoCloseable {
 
     /** Watches a key: the listener receives every change after this method has returned. */
     public Watch watch(String key, Consumer<KeyChange> listener) {
-        return watches.begin(new KeyRange(false, key), WatchStream.NOW, listener);
+        return coordination().watches().begin(new KeyRange(false, key), WatchStream.NOW, listener);
     }
 
     /** Watches a key after an index, like {@link #watchPrefix(String, long, Consumer)}. */
     public Watch watch(String key, long after, Consumer<KeyChange> listener) {
-        return watches.begin(new KeyRange(false, key), after, listener);
+        return coordination().watches().begin(new KeyRange(false, key), after, listener);
     }
 
     /** Watches a key after a kept position, like {@link #watchPrefix(String, String, Consumer)}. */
     public Watch watch(String key, String position, Consumer<KeyChange> listener) {
-        return watches.begin(new KeyRange(false, key), position, listener);
+        return coordination().watches().begin(new KeyRange(false, key), position, listener);
     }
 
     /**
@@ -450,7 +452,7 @@ public final class RaftClient implements AutoCloseable {
      * node, for the timeout at most, and then reads which keys there are, however long that takes.
      */
     public Watch watchPrefix(String prefix, Consumer<KeyChange> listener) {
-        return watches.begin(new KeyRange(true, prefix), WatchStream.NOW, listener);
+        return coordination().watches().begin(new KeyRange(true, prefix), WatchStream.NOW, listener);
     }
 
     /**
@@ -461,7 +463,7 @@ public final class RaftClient implements AutoCloseable {
      *     {@link RaftClientException.Refused} with the code {@code history-gone}: begin with 0
      */
     public Watch watchPrefix(String prefix, long after, Consumer<KeyChange> listener) {
-        return watches.begin(new KeyRange(true, prefix), after, listener);
+        return coordination().watches().begin(new KeyRange(true, prefix), after, listener);
     }
 
     /**
@@ -470,7 +472,7 @@ public final class RaftClient implements AutoCloseable {
      * RaftClientException.Refused} with the code {@code history-gone} if the position is of a cluster that was replaced.
      */
     public Watch watchPrefix(String prefix, String position, Consumer<KeyChange> listener) {
-        return watches.begin(new KeyRange(true, prefix), position, listener);
+        return coordination().watches().begin(new KeyRange(true, prefix), position, listener);
     }
 
     /**
@@ -509,15 +511,13 @@ public final class RaftClient implements AutoCloseable {
 
     /**
      * Returns a client for one of several groups of the same nodes, with the same settings. It shares the connections of
-     * this client, and cannot be used once this one is closed. All clients of one group share a session, so you may call this for each request.
+     * this client, and cannot be used once this one is closed. All clients of one group share a session and their batches, so you may call this for each request.
      * Closing one of them ends only its own calls and leases.
      *
      * @param name the name with which the nodes have started the group
      */
     public RaftClient group(String name) {
-        RaftClient group = new RaftClient(settings, sessions, sessions.ofGroup(name), waits.slots());
-        leases.addGroup(group.leases);
-        return group;
+        return new RaftClient(settings, sessions, sessions.ofGroup(name), Optional.of(this));
     }
 
     /**
@@ -538,7 +538,7 @@ public final class RaftClient implements AutoCloseable {
     /** Ends the leases, all at the same time, then closes this client. */
     void end() {
         if (!caller.isClosed()) {
-            ClientFutures.awaitQuietly(CompletableFuture.allOf(leases.withGroups().stream()
+            ClientFutures.awaitQuietly(CompletableFuture.allOf(coordination().leases().withGroups().stream()
                     .map(one -> CompletableFuture.runAsync(one::end, caller::execute))
                     .toArray(CompletableFuture<?>[]::new)));
             close();
@@ -566,10 +566,12 @@ public final class RaftClient implements AutoCloseable {
         forgetExit();
         List<Runnable> failures = Callbacks.collect(() -> {
             sessions.close(cluster);
-            waits.close();
+            Optional.ofNullable(coordination.get())
+                    .ifPresent(used -> used.waits().close());
         });
         caller.close();
-        leases.withGroups().forEach(LeaseRenewer::close);
+        Optional.ofNullable(coordination.get())
+                .ifPresent(used -> used.leases().withGroups().forEach(LeaseRenewer::close));
         caller.callbacks().run(failures);
     }
 
@@ -757,7 +759,7 @@ public final class RaftClient implements AutoCloseable {
             Endpoints known = new Endpoints(endpoints);
             HttpCaller caller = new HttpCaller(timeout, attemptTimeout, known, security(), usesOnlyEndpoints);
             ClientSessions shared = new ClientSessions(settings(), known, new BatchCaller(caller));
-            return new RaftClient(settings(), shared, shared.ofOwner(), new Semaphore(BlockingQueries.MAX_WAITING));
+            return new RaftClient(settings(), shared, shared.ofOwner(), Optional.empty());
         }
     }
 }

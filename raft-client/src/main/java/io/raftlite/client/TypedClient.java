@@ -50,7 +50,7 @@ public final class TypedClient<C, R> {
 
     /** Waits until the result of a query meets a condition, like {@link RaftClient#awaitState}. */
     public CompletableFuture<R> awaitState(C query, Predicate<? super R> condition, Duration timeout) {
-        return client.waits.<R>await(() -> bytes(query), this::result, condition, timeout);
+        return client.coordination().waits().<R>await(() -> bytes(query), this::result, condition, timeout);
     }
 
     /** Returns the version of the commands that every member knows, like {@link RaftClient#commonVersion}. */

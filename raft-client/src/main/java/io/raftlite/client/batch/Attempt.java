@@ -18,6 +18,14 @@ public record Attempt(ClientRequest request, boolean forwards, Deadline deadline
     /** Receives the result of an attempt, once: a response or a failure, such as an {@link HttpFailure}. */
     public interface Reply {
         void take(@Nullable NodeResponse response, @Nullable Throwable failure);
+
+        /** Receives the cluster incarnation in the response to a batch, before the result. A batch may have commands of several clients. */
+        default void onIncarnation(String disks) {}
+
+        /** Returns whether the client is closed, so that the command must not be sent any more. */
+        default boolean isClosed() {
+            return false;
+        }
     }
 
     /** Ends an attempt that was not sent in time, although the node responds to the batches before it. */
@@ -25,6 +33,11 @@ public record Attempt(ClientRequest request, boolean forwards, Deadline deadline
         Backlog() {
             super("earlier commands took all the time", null, false, false);
         }
+    }
+
+    /** Returns the cluster incarnation that the request is bound to; empty for any. */
+    String disks() {
+        return request.incarnation().isPresent() ? request.incarnation().get().disks() : "";
     }
 
     String path() {

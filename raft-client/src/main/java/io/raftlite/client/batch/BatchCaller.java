@@ -35,7 +35,10 @@ public final class BatchCaller {
 
     private final HttpCaller caller;
     private final NodeQueues queues;
-    private final Map<Key, Target> targets = new ConcurrentHashMap<>();
+    private final Map<Key, Target> targets;
+
+    /** Sends the batches, which may have commands of several handles. */
+    private final HttpCaller ofGroup;
 
     /** Creates the batch caller of a client that owns its connections. */
     public BatchCaller(HttpCaller caller) {
@@ -46,6 +49,20 @@ public final class BatchCaller {
     private BatchCaller(HttpCaller caller, NodeQueues queues) {
         this.caller = caller;
         this.queues = queues;
+        this.targets = new ConcurrentHashMap<>();
+        this.ofGroup = caller;
+    }
+
+    private BatchCaller(BatchCaller group, HttpCaller caller) {
+        this.caller = caller;
+        this.queues = group.queues;
+        this.targets = group.targets;
+        this.ofGroup = group.ofGroup;
+    }
+
+    /** Returns a caller whose commands share the batches of this one, and that can be closed by itself. */
+    public BatchCaller handle(Endpoints endpoints) {
+        return new BatchCaller(this, caller.sharedBy(endpoints));
     }
 
     /** Returns a caller for the endpoints of a group, with the same queues and connections. */
@@ -91,6 +108,6 @@ public final class BatchCaller {
                 ? known
                 : targets.computeIfAbsent(
                         key,
-                        same -> new Target(queues.of(key.node), new Destination(caller, key.node, attempt.path())));
+                        same -> new Target(queues.of(key.node), new Destination(ofGroup, key.node, attempt.path())));
     }
 }

@@ -3,7 +3,6 @@ package io.raftlite.client.batch;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.HttpFailure;
-import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Pacing;
 import io.raftlite.protocol.CommandFrames;
@@ -12,7 +11,7 @@ import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +50,7 @@ public final class Destination {
     boolean isPaced;
 
     /**
-     * @param caller the caller of the group's client
+     * @param caller the caller of the group
      * @param path the path and the query, below {@code node}
      */
     Destination(HttpCaller caller, URI node, String path) {
@@ -101,13 +100,16 @@ public final class Destination {
         return waiting.stream().mapToLong(attempt -> attempt.sendByNanos(respondedNanos));
     }
 
-    /** Removes the commands that have waited too long, and adds a task for each that fails it. */
+    /** Removes the commands that have waited too long, or whose client is closed, and adds a task for each that fails it. */
     void takeLate(long nowNanos, List<Runnable> failures) {
         List<Attempt> late = new ArrayList<>();
-        waiting.removeIf(attempt -> attempt.sendByNanos(respondedNanos) - nowNanos <= 0 && late.add(attempt));
+        waiting.removeIf(attempt -> (attempt.sendByNanos(respondedNanos) - nowNanos <= 0
+                        || attempt.reply().isClosed())
+                && late.add(attempt));
         for (Attempt attempt : late) {
             waitingBytes -= attempt.weightBytes();
-            boolean isStalled = attempt.isStalled(respondedNanos, nowNanos);
+            boolean isStalled = attempt.isStalled(respondedNanos, nowNanos)
+                    || attempt.reply().isClosed();
             failures.add(() -> attempt.reply().take(null, isStalled ? stalled() : new Attempt.Backlog()));
         }
     }
@@ -152,14 +154,13 @@ public final class Destination {
         List<Attempt> batch = new ArrayList<>();
         int bytes = 0;
         int readingWrites = 0;
-        Optional<KnownIncarnation> incarnation = Optional.empty();
+        String disks = null;
         while (!waiting.isEmpty() && batch.size() < CommandFrames.MAX_COMMANDS) {
             Attempt attempt = waiting.element();
             ClientRequest next = attempt.request();
             readingWrites += next.content().orElseThrow().isReadingWrite() ? 1 : 0;
-            boolean isForAnother = incarnation.isPresent()
-                    && next.incarnation().isPresent()
-                    && !next.incarnation().equals(incarnation);
+            String own = next.incarnation().isPresent() ? attempt.disks() : disks;
+            boolean isForAnother = disks != null && !disks.equals(own);
             boolean fits =
                     bytes + attempt.weightBytes() <= maxBytes && readingWrites <= CommandFrames.MAX_READING_WRITES;
             isHeld = !batch.isEmpty() && !mayFollow(attempt, stream);
@@ -167,11 +168,11 @@ public final class Destination {
                 break;
             }
             bytes += attempt.weightBytes();
-            incarnation = incarnation.or(next::incarnation);
+            disks = own;
             batch.add(waiting.remove());
         }
         waitingBytes -= bytes;
-        inFlight.add(new Flight(batch, bytes, window, stream));
+        inFlight.add(new Flight(batch, Objects.requireNonNullElse(disks, ""), bytes, window, stream));
         return inFlight.getLast();
     }
 

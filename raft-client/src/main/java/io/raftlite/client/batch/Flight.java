@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** What a {@link Destination} knows of a batch in flight, to decide whether the next one may follow it. Guarded by the {@link NodeQueue}. */
 final class Flight {
     private final List<Attempt> attempts;
+    private final String disks;
     private final long bytes;
     private final long provenBytes;
     private final long sentNanos;
@@ -15,8 +16,9 @@ final class Flight {
     private @Nullable TouchedKeys written;
 
     /** @param stream null if there is none */
-    Flight(List<Attempt> attempts, long bytes, SendWindow window, @Nullable BatchStream stream) {
+    Flight(List<Attempt> attempts, String disks, long bytes, SendWindow window, @Nullable BatchStream stream) {
         this.attempts = attempts;
+        this.disks = disks;
         this.bytes = bytes;
         this.provenBytes = window.open(bytes);
         this.sentNanos = System.nanoTime();
@@ -25,6 +27,11 @@ final class Flight {
 
     List<Attempt> attempts() {
         return attempts;
+    }
+
+    /** Returns the cluster incarnation that the commands are bound to; empty for any. */
+    String disks() {
+        return disks;
     }
 
     long bytes() {

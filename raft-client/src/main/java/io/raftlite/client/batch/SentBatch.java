@@ -22,6 +22,10 @@ final class SentBatch {
     private final Flight flight;
     private final Consumer<SentBatch> resume;
     private final ClientRequest request;
+
+    /** Names the cluster of the commands, and takes its name from the response. */
+    private final KnownIncarnation incarnation;
+
     private final AttemptDeadline deadline;
     private @Nullable NodeResponse response;
     private @Nullable Throwable failure;
@@ -44,7 +48,8 @@ final class SentBatch {
             limit = limit.orEarlier(attempt.limit());
         }
         Deadline urgent = new Deadline(attempts.get(0).deadline().timeout(), dueNanos);
-        this.request = ClientRequest.batchOf(requests);
+        this.incarnation = new KnownIncarnation(flight.disks());
+        this.request = ClientRequest.batchOf(requests).of(incarnation);
         this.deadline = new AttemptDeadline(
                 destination.caller(),
                 destination.node(),
@@ -68,16 +73,14 @@ final class SentBatch {
 
     /** Returns the frame with which a stream sends this batch. */
     StreamFrames.Request frame(int number) {
-        String incarnation = request.incarnation().map(KnownIncarnation::disks).orElse("");
         ByteBuffer body = ByteBuffer.wrap(request.content().orElseThrow().bytes());
-        return new StreamFrames.Request(number, destination.target(), incarnation, body);
+        return new StreamFrames.Request(number, destination.target(), flight.disks(), body);
     }
 
     /** Reads the response from a stream, and records its cluster incarnation. */
     NodeResponse read(StreamFrames.Response frame) throws ProtocolException {
         if (frame.status() == NodeResponse.OK && !frame.incarnation().isEmpty()) {
-            request.incarnation().ifPresent(own -> own.update(frame.incarnation()));
-            destination.caller().incarnation().update(frame.incarnation());
+            incarnation.update(frame.incarnation());
         }
         return NodeResponse.of(destination.node(), frame.status(), frame.location(), frame.type(), frame.body());
     }
@@ -146,6 +149,9 @@ final class SentBatch {
         if (response == null || response.each().isEmpty()) {
             reply.take(response, failure);
         } else if (response.each().size() == attempts.size()) {
+            if (incarnation.isKnown()) {
+                reply.onIncarnation(incarnation.disks());
+            }
             reply.take(response.each().get(position), null);
         } else {
             // The results cannot be matched to commands, so each command may have been done.

@@ -2,6 +2,7 @@ package io.raftlite.client.calls;
 
 import io.raftlite.client.batch.BatchCaller;
 import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import java.time.Duration;
@@ -9,10 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
- * The session and the known leader of a client, and of each of its groups. All clients of one group share them, because a program may create
- * one for each call, and a token can have only so many sessions. Thread-safe.
+ * The session, the queues and the known leader of a client, and of each of its groups. The client of a group is only a handle on them,
+ * because a program may create one for each call. Thread-safe.
  */
 public final class ClientSessions {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
@@ -20,7 +22,7 @@ public final class ClientSessions {
     /** Beyond this, the group that was asked for least recently is forgotten; its clients keep their session. */
     private static final int MAX_GROUPS = 10_000;
 
-    private record Shared(Endpoints endpoints, Optional<SessionWriter> session) {}
+    private record Shared(Endpoints endpoints, CommandSender commands) {}
 
     private final ClientSettings settings;
     private final BatchCaller connections;
@@ -35,7 +37,7 @@ public final class ClientSessions {
 
     /** Returns the context of the client that owns the connections. */
     public ClientContext ofOwner() {
-        return context(own, connections);
+        return context(own.endpoints, own.commands);
     }
 
     /** Returns the context for a new client of a group. */
@@ -49,35 +51,29 @@ public final class ClientSessions {
         if (groups.size() > MAX_GROUPS) {
             groups.remove(groups.keySet().iterator().next());
         }
-        return context(group, connections.sharedBy(group.endpoints));
+        return context(group.endpoints, new CommandSender(group.commands));
     }
 
     private Shared share(Endpoints endpoints, BatchCaller batches) {
-        return new Shared(
-                endpoints,
-                settings.sessions()
-                        ? Optional.of(new SessionWriter(
-                                leader(endpoints, batches)::send,
-                                batches.caller()::later,
-                                settings.timeout(),
-                                settings.maxBlock(),
-                                session -> batches.caller().callbacks().execute(() -> settings.listener()
-                                        .accept(session))))
-                        : Optional.empty());
+        LeaderCaller leader = leader(endpoints, batches);
+        HttpCaller caller = batches.caller();
+        LongConsumer onExpiry =
+                session -> caller.callbacks().execute(() -> settings.listener().accept(session));
+        Optional<SessionWriter> session = settings.sessions()
+                ? Optional.of(new SessionWriter(
+                        leader.sender(), caller::later, settings.timeout(), settings.maxBlock(), onExpiry))
+                : Optional.empty();
+        return new Shared(endpoints, new CommandSender(leader, session));
     }
 
-    private ClientContext context(Shared shared, BatchCaller batches) {
-        LeaderCaller leader = leader(shared.endpoints, batches);
+    private ClientContext context(Endpoints endpoints, CommandSender commands) {
+        HttpCaller caller = commands.leader().caller();
         return new ClientContext(
-                batches.caller(),
-                shared.endpoints,
-                leader,
-                new CommandSender(leader, shared.session, batches.caller()),
-                new ClientFutures(
-                        batches.caller().callbacks(),
-                        settings.executor(),
-                        batches.caller()::isClosed,
-                        settings.meter()),
+                caller,
+                endpoints,
+                commands.leader(),
+                commands,
+                new ClientFutures(caller.callbacks(), settings.executor(), caller::isClosed, settings.meter()),
                 settings.timeout());
     }
 
@@ -92,10 +88,11 @@ public final class ClientSessions {
     /** Fails the waiting requests of a client, and those of all groups if it is the owner. */
     public void close(ClientContext client) {
         if (client.caller() == connections.caller()) {
-            own.session.ifPresent(SessionWriter::close);
-            allGroups().forEach(group -> group.session.ifPresent(SessionWriter::close));
+            own.commands.close();
+            allGroups().forEach(group -> group.commands.close());
+        } else {
+            client.commands().cancel();
         }
-        client.commands().close();
     }
 
     private synchronized List<Shared> allGroups() {

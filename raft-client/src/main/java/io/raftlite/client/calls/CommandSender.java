@@ -3,7 +3,6 @@ package io.raftlite.client.calls;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.ReadOptions;
 import io.raftlite.client.http.ClientRequest;
-import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RequestOptions;
@@ -11,6 +10,7 @@ import io.raftlite.protocol.ErrorCodes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,24 +20,30 @@ public final class CommandSender {
     private static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaderCaller leader;
-    private final HttpCaller caller;
-    private final Optional<SessionWriter> session;
-    private final BoundedSendQueue.Sender sender;
-    private volatile long fallbackUntilNanos = System.nanoTime();
 
-    /** @param session may be shared with other clients of the same group */
-    CommandSender(LeaderCaller leader, Optional<SessionWriter> session, HttpCaller caller) {
-        this.caller = caller;
+    private final Optional<SessionWriter> session;
+    private final AtomicLong storeFallbackUntilNanos;
+
+    CommandSender(LeaderCaller leader, Optional<SessionWriter> session) {
         this.leader = leader;
         this.session = session;
-        this.sender = (request, deadline) -> caller.isClosed()
-                ? CompletableFuture.failedFuture(ClientFutures.closed())
-                : leader.send(request, deadline);
+        this.storeFallbackUntilNanos = new AtomicLong(System.nanoTime());
+    }
+
+    /** Creates a handle on the session and the queues of a group. */
+    CommandSender(CommandSender group) {
+        this.leader = new LeaderCaller(group.leader);
+        this.session = group.session;
+        this.storeFallbackUntilNanos = group.storeFallbackUntilNanos;
+    }
+
+    LeaderCaller leader() {
+        return leader;
     }
 
     public CompletableFuture<NodeResponse> send(ClientRequest request) {
         return request.isOnce() && request.isBatchable() && session.isPresent()
-                ? session.get().send(sender, request)
+                ? session.get().send(leader.sender(), request)
                 : leader.send(request);
     }
 
@@ -47,7 +53,7 @@ public final class CommandSender {
      * @param fallback has the same effect at every node, and an idempotency key. It is sent only if the frame was certainly not applied
      */
     public CompletableFuture<NodeResponse> send(ClientRequest frame, Supplier<ClientRequest> fallback) {
-        if ((frame.isOnce() && session.isEmpty()) || System.nanoTime() - fallbackUntilNanos < 0) {
+        if ((frame.isOnce() && session.isEmpty()) || System.nanoTime() - storeFallbackUntilNanos.get() < 0) {
             return leader.send(fallback.get());
         }
         return send(frame).exceptionallyCompose(failure -> {
@@ -55,7 +61,7 @@ public final class CommandSender {
             boolean isOlderNode = reason instanceof RaftClientException.InvalidCommand
                     && reason.code().equals(ErrorCodes.MALFORMED);
             if (isOlderNode || reason.code().equals(LeaderRequest.SESSION_QUOTA)) {
-                fallbackUntilNanos = System.nanoTime() + FALLBACK_NANOS;
+                storeFallbackUntilNanos.set(System.nanoTime() + FALLBACK_NANOS);
             } else if (!reason.code().equals(SessionWriter.OTHER_INCARNATION)) {
                 return CompletableFuture.failedFuture(reason);
             }
@@ -75,7 +81,7 @@ public final class CommandSender {
             return readInBatch(frame.with(options), () -> withOptions(alone.get(), options));
         }
         // Another cluster may never reach that index, or may have other entries up to it.
-        KnownIncarnation incarnation = caller.incarnation();
+        KnownIncarnation incarnation = leader.caller().incarnation();
         Supplier<ClientRequest> waiting =
                 () -> withOptions(alone.get(), options).of(incarnation);
         CompletableFuture<NodeResponse> first =
@@ -107,9 +113,15 @@ public final class CommandSender {
         return session.map(SessionWriter::expiries).orElse(0L);
     }
 
-    /** Fails the requests of this client that wait. */
-    public void close() {
-        session.ifPresent(shared -> shared.cancel(sender));
+    /** Fails the waiting requests of this handle. */
+    void cancel() {
+        session.ifPresent(shared -> shared.cancel(leader.sender()));
+        leader.cancel();
+    }
+
+    /** Fails the waiting requests of all handles, and all later ones. */
+    void close() {
+        session.ifPresent(SessionWriter::close);
         leader.close();
     }
 }

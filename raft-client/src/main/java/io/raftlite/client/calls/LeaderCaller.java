@@ -34,7 +34,8 @@ public final class LeaderCaller {
     private final Endpoints endpoints;
     private final Duration timeout;
     private final Duration attemptTimeout;
-    private final AtomicBoolean isLearning = new AtomicBoolean();
+    private final AtomicBoolean isLearning;
+    private final BoundedSendQueue.Sender sender = this::send;
 
     /**
      * @param timeout the timeout for a request including retries
@@ -48,13 +49,35 @@ public final class LeaderCaller {
         this.caller = batches.caller();
         this.timeout = timeout;
         this.attemptTimeout = attemptTimeout;
-        this.unbatched = new RequestQueue(this::send, MAX_UNBATCHED, caller::later, timeout, maxBlock);
-        this.batched = new RequestQueue(this::send, MAX_BATCHED, caller::later, timeout, maxBlock);
+        this.unbatched = new RequestQueue(sender, MAX_UNBATCHED, caller::later, timeout, maxBlock);
+        this.batched = new RequestQueue(sender, MAX_BATCHED, caller::later, timeout, maxBlock);
+        this.isLearning = new AtomicBoolean();
+    }
+
+    /** Creates a handle on the queues of a group's caller. */
+    LeaderCaller(LeaderCaller group) {
+        this.batches = group.batches.handle(group.endpoints);
+        this.caller = batches.caller();
+        this.endpoints = group.endpoints;
+        this.timeout = group.timeout;
+        this.attemptTimeout = group.attemptTimeout;
+        this.unbatched = group.unbatched;
+        this.batched = group.batched;
+        this.isLearning = group.isLearning;
+    }
+
+    HttpCaller caller() {
+        return caller;
+    }
+
+    /** Returns what sends the requests of this caller, and tells them from those of other handles in a queue. */
+    BoundedSendQueue.Sender sender() {
+        return sender;
     }
 
     /** Queues a request, and sends it when the limit of requests in flight allows. */
     public CompletableFuture<NodeResponse> send(ClientRequest request) {
-        return (request.isBatchable() ? batched : unbatched).send(request);
+        return (request.isBatchable() ? batched : unbatched).send(sender, request);
     }
 
     /** Sends a request without queuing it. */
@@ -119,7 +142,13 @@ public final class LeaderCaller {
         }
     }
 
-    /** Fails the queued requests, and all later ones. */
+    /** Fails the queued requests of this handle. */
+    void cancel() {
+        unbatched.cancel(sender);
+        batched.cancel(sender);
+    }
+
+    /** Fails the queued requests of all handles, and all later ones. */
     public void close() {
         unbatched.close();
         batched.close();

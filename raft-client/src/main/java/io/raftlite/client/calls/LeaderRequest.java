@@ -145,6 +145,10 @@ final class LeaderRequest implements Attempt.Reply {
     }
 
     private void attempt() {
+        if (isClosed()) {
+            refuse(ClientFutures.closed());
+            return;
+        }
         Optional<URI> leader = preferredNode();
         boolean isBypassed = leader.isPresent() && isBypassed(leader.get());
         if (isBypassed && !forwarding) {
@@ -189,6 +193,17 @@ final class LeaderRequest implements Attempt.Reply {
             // This thread also completes other requests, so an exception must not end it.
             result.completeExceptionally(bug);
         }
+    }
+
+    @Override
+    public void onIncarnation(String disks) {
+        request.incarnation().ifPresent(own -> own.update(disks));
+        batches.caller().incarnation().update(disks);
+    }
+
+    @Override
+    public boolean isClosed() {
+        return batches.caller().isClosed();
     }
 
     /** The node works, so another one would not help. The next attempt has the time that is left. */
@@ -424,7 +439,7 @@ final class LeaderRequest implements Attempt.Reply {
 
     /** Tries the next node, after a pause if all have been tried since the last pause. */
     private void tryNext() {
-        if (batches.caller().isClosed()) {
+        if (isClosed()) {
             refuse(ClientFutures.closed());
             return;
         }

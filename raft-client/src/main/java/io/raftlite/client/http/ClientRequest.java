@@ -227,21 +227,19 @@ public record ClientRequest(
         return get(ApiRoute.MACHINE_VERSION);
     }
 
-    /** Combines requests for the same path, and for one cluster, into a batch. */
+    /** Combines requests with the same route and options into a batch. */
     public static ClientRequest batchOf(List<ClientRequest> requests) {
         int length = 0;
         for (ClientRequest request : requests) {
             length += request.length();
         }
         ByteBuffer frames = ByteBuffer.allocate(length);
-        Optional<KnownIncarnation> incarnation = Optional.empty();
         for (ClientRequest request : requests) {
             frames.put(request.content.orElseThrow().bytes());
-            incarnation = incarnation.isPresent() ? incarnation : request.incarnation;
         }
         RequestContent batch = new RequestContent(CommandFrames.CONTENT_TYPE, frames.array());
         ClientRequest first = requests.get(0);
-        return new ClientRequest(first.route, "", first.options, Optional.of(batch), true, "", false, incarnation);
+        return new ClientRequest(first.route, "", first.options, Optional.of(batch), true, "", false, Optional.empty());
     }
 
     public static ClientRequest put(ApiRoute route, String rest, JsonObject body) {

@@ -154,7 +154,7 @@ public final class HttpCaller implements AutoCloseable {
     private final Set<CompletableFuture<NodeResponse>> releases;
 
     /** Parsed addresses; parsing one takes longer than sending a small request. */
-    private final Map<URI, HttpUrl> addresses = new ConcurrentHashMap<>();
+    private final Map<URI, HttpUrl> addresses;
 
     private final Endpoints endpoints;
     private final ClientSecurity security;
@@ -181,6 +181,8 @@ public final class HttpCaller implements AutoCloseable {
         this.client = owner.client;
         this.listener = owner.listener;
         this.routes = owner.routes;
+        // The addresses of a group are freed with it.
+        this.addresses = endpoints == owner.endpoints ? owner.addresses : new ConcurrentHashMap<>();
     }
 
     public HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
@@ -198,6 +200,7 @@ public final class HttpCaller implements AutoCloseable {
             ClientSecurity security,
             boolean usesOnlyGiven) {
         this.owner = null;
+        this.addresses = new ConcurrentHashMap<>();
         this.routes = new MemberRoutes(this, endpoints.all(), usesOnlyGiven);
         this.security = security;
         this.timeout = timeout;

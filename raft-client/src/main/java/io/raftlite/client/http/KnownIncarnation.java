@@ -51,7 +51,8 @@ public final class KnownIncarnation {
 
     /** Updates the disk ids from a successful response, unless they belong to another cluster. */
     public void update(String now) {
-        if (isSameCluster(now)) {
+        // This runs for each command, so it writes only on a change.
+        if (!now.equals(disks) && isSameCluster(now)) {
             disks = now;
         }
     }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,25 @@ class BatchCallerTest {
         assertThat(node.received(BATCH)).hasSize(2);
         assertThat(FakeNode.commands(node.received(BATCH).get(1)))
                 .containsExactly(Command.of("SET k=1"), Command.of("SET k=2"), Command.of("SET k=3"));
+    }
+
+    @Test
+    void the_clients_of_a_group_share_batches_and_a_closed_one_sends_nothing_more() {
+        node.on("/groups/a" + BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
+
+        try (RaftClient client = client()) {
+            List<RaftClient> handles =
+                    Stream.generate(() -> client.group("a")).limit(4).toList();
+            List<CompletableFuture<Applied>> results =
+                    handles.stream().map(handle -> handle.set("k", "v")).toList();
+            handles.get(2).close();
+            gate.countDown();
+
+            assertThat(results.get(3).join().result()).isEqualTo("third");
+            assertThatThrownBy(results.get(2)::join).hasMessageContaining("closed; nothing was done");
+        }
+
+        assertThat(node.received("/groups/a" + BATCH)).hasSize(2);
     }
 
     @Test
@@ -198,7 +218,7 @@ class BatchCallerTest {
         try (HttpCaller caller = new HttpCaller(attemptTimeout, endpoints, FakeNode.noSecurity())) {
             BatchCaller batches = new BatchCaller(caller);
             for (int i = 0; i < 3; i++) {
-                ClientRequest command = ClientRequest.command("SET k=" + i).of(new KnownIncarnation());
+                ClientRequest command = ClientRequest.command("SET k=" + i).of(new KnownIncarnation("disk" + i));
                 Deadline deadline = Deadline.in(attemptTimeout);
                 responses.add(
                         new LeaderRequest(batches, endpoints, command, deadline, attemptTimeout, unused -> {}).begin());
