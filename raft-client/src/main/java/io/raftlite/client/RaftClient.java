@@ -168,7 +168,7 @@ public final class RaftClient implements AutoCloseable {
      * String)}.
      */
     public CompletableFuture<Answer> submit(ByteBuffer command, String idempotencyKey) {
-        return call(() -> StoreRequests.keyed(ClientRequest.single(command), idempotencyKey), RaftClient::answer);
+        return call(() -> StoreRequests.keyed(ClientRequest.command(command), idempotencyKey), RaftClient::answer);
     }
 
     /** Sends a linearizable query to any state machine. */
@@ -332,7 +332,10 @@ public final class RaftClient implements AutoCloseable {
         return cluster.calls()
                 .begin(
                         () -> cluster.commands()
-                                .read(StoreRequests.get(key), () -> StoreRequests.getAlone(key), options),
+                                .read(
+                                        StoreRequests.get(key),
+                                        () -> StoreRequests.get(key).alone(),
+                                        options),
                         response -> Optional.of(StoreRequests.applied(response).result()),
                         StoreRequests::nothing);
     }

@@ -38,7 +38,7 @@ final class StoreRequests {
     }
 
     static ClientRequest command(String command, String idempotencyKey) {
-        return keyed(ClientRequest.single(requireText("command", command)), idempotencyKey);
+        return keyed(command(command), idempotencyKey);
     }
 
     /** Adds the idempotency key of a program to a request of any kind. */
@@ -82,10 +82,6 @@ final class StoreRequests {
     /** Uses a command, because a path cannot contain every key: {@code ..} would lead to another path. */
     static ClientRequest get(String key) {
         return ClientRequest.command("GET " + requirePlainKey(key));
-    }
-
-    static ClientRequest getAlone(String key) {
-        return ClientRequest.single("GET " + key);
     }
 
     static ClientRequest scan(String prefix, String after, int limit, String parameters) {

@@ -34,7 +34,7 @@ public final class TypedClient<C, R> {
     /** Replicates and applies a command once, like {@link RaftClient#submit(ByteBuffer, String)}. */
     public CompletableFuture<R> submit(C command, String idempotencyKey) {
         return client.callStateMachine(
-                () -> client.execute(StoreRequests.keyed(ClientRequest.single(bytes(command)), idempotencyKey)),
+                () -> client.execute(StoreRequests.keyed(ClientRequest.command(bytes(command)), idempotencyKey)),
                 this::result);
     }
 

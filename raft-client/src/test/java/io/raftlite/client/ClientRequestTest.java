@@ -33,7 +33,7 @@ class ClientRequestTest {
                 "ä\u2028\uD83D\uDE00"
             })
     void a_command_with_a_key_is_in_the_body_as_it_was_given_on_one_line(String command) {
-        ClientRequest request = StoreRequests.command(command, "key");
+        ClientRequest request = StoreRequests.command(command, "key").alone();
         String body = new String(request.content().orElseThrow().bytes(), StandardCharsets.UTF_8);
 
         assertThat(body).doesNotContain("\n");

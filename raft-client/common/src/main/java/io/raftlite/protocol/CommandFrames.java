@@ -2,6 +2,7 @@ package io.raftlite.protocol;
 
 import io.raftlite.protocol.SessionWindow.Position;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * <pre>
  *   u32      length of what follows in this frame
  *   command  u8 the code of its {@link Kind}, plus 1 in a session: then u64 session, u64 sequence, u64 seen
+ *            u8 8 for a plain command with an idempotency key: then u8 length, the key in ASCII
  *            the command's bytes
  *   result   u8 0, or 1 for a repeated command with its first result: then u64 index, u64 term, the result's bytes
  *            u8 2: then the document of a problem
@@ -28,6 +30,7 @@ public final class CommandFrames {
 
     private static final Kind[] KINDS = Kind.values();
     private static final byte IN_SESSION = 1;
+    private static final byte KEYED = 8;
     private static final byte DONE = 0;
     private static final byte REPLAYED = 1;
     private static final byte PROBLEM = 2;
@@ -53,8 +56,8 @@ public final class CommandFrames {
         }
     }
 
-    /** A command or a query, and its position if it is in a session. */
-    public record Command(Kind kind, ByteBuffer bytes, Optional<Position> position) {}
+    /** A command or a query, its position if it is in a session, and its idempotency key or an empty text. */
+    public record Command(Kind kind, ByteBuffer bytes, Optional<Position> position, String key) {}
 
     /** How a command has ended. */
     public sealed interface Result {}
@@ -85,9 +88,9 @@ public final class CommandFrames {
         return frame;
     }
 
-    /** Returns the kind of a frame that {@link #command} or {@link #inSession} has returned. */
+    /** Returns the kind of a frame that this class has returned. */
     public static Kind kindOf(byte[] frame) {
-        return KINDS[frame[Integer.BYTES] / 2];
+        return frame[Integer.BYTES] == KEYED ? Kind.PLAIN : KINDS[frame[Integer.BYTES] / 2];
     }
 
     /** Adds a position to a frame that {@link #command} has returned. */
@@ -98,6 +101,18 @@ public final class CommandFrames {
                 .put((byte) (alone[Integer.BYTES] | IN_SESSION));
         out.putLong(position.session()).putLong(position.sequence()).putLong(position.seen());
         out.put(alone, HEAD_BYTES, alone.length - HEAD_BYTES);
+        return frame;
+    }
+
+    /** Adds an idempotency key to the frame of a plain command. A node before release 1.8 refuses it as {@code malformed}. */
+    public static byte[] keyed(byte[] alone, String key) {
+        byte[] frame = new byte[alone.length + 1 + key.length()];
+        ByteBuffer.wrap(frame)
+                .putInt(frame.length - Integer.BYTES)
+                .put(KEYED)
+                .put((byte) key.length())
+                .put(key.getBytes(StandardCharsets.US_ASCII))
+                .put(alone, HEAD_BYTES, alone.length - HEAD_BYTES);
         return frame;
     }
 
@@ -164,6 +179,9 @@ public final class CommandFrames {
     public static Command readCommand(ByteBuffer frame) {
         ByteBuffer rest = frame.duplicate();
         byte kind = rest.get();
+        if (kind == KEYED) {
+            return readKeyed(rest);
+        }
         boolean isInSession = (kind & IN_SESSION) != 0;
         if (kind < 0 || kind / 2 >= KINDS.length || (isInSession && rest.remaining() < SESSION_BYTES)) {
             throw unreadable(kind);
@@ -171,7 +189,16 @@ public final class CommandFrames {
         Optional<Position> position = isInSession
                 ? Optional.of(new Position(rest.getLong(), rest.getLong(), rest.getLong()))
                 : Optional.empty();
-        return new Command(KINDS[kind / 2], rest.slice(), position);
+        return new Command(KINDS[kind / 2], rest.slice(), position, "");
+    }
+
+    private static Command readKeyed(ByteBuffer rest) {
+        byte[] key = new byte[rest.hasRemaining() ? Byte.toUnsignedInt(rest.get()) : 0];
+        if (key.length == 0 || key.length > rest.remaining()) {
+            throw unreadable(KEYED);
+        }
+        rest.get(key);
+        return new Command(Kind.PLAIN, rest.slice(), Optional.empty(), new String(key, StandardCharsets.US_ASCII));
     }
 
     /**

@@ -6,8 +6,10 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RequestOptions;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,18 +18,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the way of one client's commands and queries: in the session, in a batch without it, or as a request of their own. */
 public final class CommandSender {
-    /** How long no frames of the store are sent after an older node has refused one, or the token has no session left. */
+    /** How long no frames of a kind are sent after an older node has refused one, or the token has no session left. */
     private static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Larger commands fill a batch soon, and travel faster side by side. */
+    private static final int MAX_KEYED_BYTES = 8 << 10;
+
+    /** The refusals of an older node, and of a proxy or an application that serves only single commands. */
+    private static final Set<String> NO_KEYED_FRAMES =
+            Set.of(ErrorCodes.MALFORMED, ErrorCodes.NO_SUCH_PATH, ClientCodes.NO_NODE);
 
     private final LeaderCaller leader;
 
     private final Optional<SessionWriter> session;
     private final AtomicLong storeFallbackUntilNanos;
+    private final AtomicLong keyedFallbackUntilNanos;
 
     CommandSender(LeaderCaller leader, Optional<SessionWriter> session) {
         this.leader = leader;
         this.session = session;
         this.storeFallbackUntilNanos = new AtomicLong(System.nanoTime());
+        this.keyedFallbackUntilNanos = new AtomicLong(System.nanoTime());
     }
 
     /** Creates a handle on the session and the queues of a group. */
@@ -35,6 +46,7 @@ public final class CommandSender {
         this.leader = new LeaderCaller(group.leader);
         this.session = group.session;
         this.storeFallbackUntilNanos = group.storeFallbackUntilNanos;
+        this.keyedFallbackUntilNanos = group.keyedFallbackUntilNanos;
     }
 
     LeaderCaller leader() {
@@ -42,9 +54,37 @@ public final class CommandSender {
     }
 
     public CompletableFuture<NodeResponse> send(ClientRequest request) {
+        if (request.isKeyed() && request.isBatchable()) {
+            return sendKeyed(request);
+        }
         return request.isOnce() && request.isBatchable() && session.isPresent()
                 ? session.get().send(leader.sender(), request)
                 : leader.send(request);
+    }
+
+    /** The fallback has the same key, so it is safe after an attempt with an unknown outcome too. */
+    private CompletableFuture<NodeResponse> sendKeyed(ClientRequest frame) {
+        if (frame.length() > MAX_KEYED_BYTES || System.nanoTime() - keyedFallbackUntilNanos.get() < 0) {
+            return leader.send(frame.alone());
+        }
+        return leader.send(frame).exceptionallyCompose(failure -> {
+            RaftClientException first = ClientFutures.toClientException(failure);
+            if (!NO_KEYED_FRAMES.contains(first.code())) {
+                return CompletableFuture.failedFuture(first);
+            }
+            keyedFallbackUntilNanos.set(System.nanoTime() + FALLBACK_NANOS);
+            return leader.send(frame.alone()).exceptionally(second -> {
+                throw outcomeOfBoth(first, ClientFutures.toClientException(second));
+            });
+        });
+    }
+
+    /** Only a rejection by the state machine is about all attempts. */
+    private static RaftClientException outcomeOfBoth(RaftClientException first, RaftClientException second) {
+        return first instanceof RaftClientException.OutcomeUnknown && !(second instanceof RaftClientException.No)
+                ? new RaftClientException.OutcomeUnknown(
+                        first.getMessage() + "; then " + second.getMessage(), ErrorCodes.OUTCOME_UNKNOWN, first.hint())
+                : second;
     }
 
     /**

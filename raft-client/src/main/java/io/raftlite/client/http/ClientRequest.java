@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -71,7 +70,40 @@ public record ClientRequest(
 
     /** Adds an idempotency key if this is a write. */
     public ClientRequest keyed(String key) {
-        return isWrite ? new ClientRequest(route, rest, options, content, true, key, true, incarnation) : this;
+        if (!isWrite) {
+            return this;
+        }
+        Optional<RequestContent> body = isBatchable()
+                ? content.map(frame -> RequestContent.ofFrame(CommandFrames.keyed(frame.bytes(), key), false))
+                : content;
+        return new ClientRequest(route, rest, options, body, true, key, true, incarnation);
+    }
+
+    public boolean isKeyed() {
+        return !idempotencyKey.isEmpty();
+    }
+
+    /** Returns the plain command or query in this frame as a request that joins no batch. */
+    public ClientRequest alone() {
+        ByteBuffer command = frame().bytes();
+        if (route == ApiRoute.SUBMIT_BATCH) {
+            String json = Json.of(
+                            "command", StandardCharsets.UTF_8.decode(command).toString())
+                    .toString();
+            return sentTo(ApiRoute.SUBMIT, RequestContent.of(RequestContent.JSON, json));
+        }
+        return sentTo(route, RequestContent.copyOf(command));
+    }
+
+    private ClientRequest sentTo(ApiRoute other, RequestContent body) {
+        return new ClientRequest(
+                other, rest, options, Optional.of(body), isWrite, idempotencyKey, isRepeatable, incarnation);
+    }
+
+    /** Parses the frame of a request for a batch. */
+    public CommandFrames.Command frame() {
+        return CommandFrames.readCommand(
+                ByteBuffer.wrap(content.orElseThrow().bytes()).position(Integer.BYTES));
     }
 
     /** Marks a write as harmless when it is repeated. */
@@ -161,13 +193,6 @@ public record ClientRequest(
         return new ClientRequest(ApiRoute.SUBMIT_BATCH, RequestContent.frame(bytes), !isQuery(command));
     }
 
-    /** Creates a command or query of the store that joins no batch. */
-    public static ClientRequest single(String command) {
-        RequestContent body = RequestContent.of(
-                RequestContent.JSON, Json.of("command", command).toString());
-        return new ClientRequest(ApiRoute.SUBMIT, body, !isQuery(command));
-    }
-
     private static boolean isQuery(String command) {
         String stripped = command.stripLeading();
         return stripped.regionMatches(true, 0, QUERY, 0, QUERY.length())
@@ -204,13 +229,6 @@ public record ClientRequest(
         return new ClientRequest(ApiRoute.MACHINE_SUBMIT, RequestContent.frame(command), true);
     }
 
-    /** Creates a command for any state machine that joins no batch. */
-    public static ClientRequest single(ByteBuffer command) {
-        byte[] copy = new byte[Objects.requireNonNull(command, "bytes").remaining()];
-        command.duplicate().get(copy);
-        return new ClientRequest(ApiRoute.MACHINE_SUBMIT, new RequestContent(RequestContent.BYTES, copy), true);
-    }
-
     /** Creates a query for any state machine. */
     public static ClientRequest query(ByteBuffer query) {
         return new ClientRequest(ApiRoute.MACHINE_READ, RequestContent.frame(query), false);
@@ -219,7 +237,10 @@ public record ClientRequest(
     /** Creates a query that the node delays until the state has changed after an index. */
     public static ClientRequest blockingQuery(ByteBuffer query, long index, Duration wait) {
         return new ClientRequest(
-                ApiRoute.MACHINE_READ, ConditionWait.parameters(index, wait), single(query).content, false);
+                ApiRoute.MACHINE_READ,
+                ConditionWait.parameters(index, wait),
+                Optional.of(RequestContent.copyOf(query)),
+                false);
     }
 
     /** Asks for the version of the commands that every member knows. */

@@ -102,6 +102,38 @@ class BatchCallerTest {
     }
 
     @Test
+    void commands_with_keys_share_a_batch() {
+        node.on(BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
+
+        try (RaftClient client = client()) {
+            List<CompletableFuture<Applied>> results = Stream.of("a", "b", "c")
+                    .map(key -> client.submit("INCR n", key))
+                    .toList();
+            gate.countDown();
+
+            assertThat(results)
+                    .extracting(result -> result.join().result())
+                    .containsExactly("alone", "second", "third");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_key_falls_back_at_an_older_node_and_an_unknown_outcome_is_not_forgotten(boolean isRefused) {
+        node.on(BATCH, broken(), each(problem(400, "malformed", "not-applied", false)))
+                .on("/submit", isRefused ? problem(403, "forbidden", "not-applied", false) : ok("1", 2, 1));
+        gate.countDown();
+
+        try (RaftClient client = client()) {
+            Object outcome = client.submit("INCR n", "key")
+                    .handle((done, failure) -> done == null ? failure : done)
+                    .join();
+
+            assertThat(outcome).isInstanceOf(isRefused ? OutcomeUnknown.class : Applied.class);
+        }
+    }
+
+    @Test
     void a_command_that_is_refused_fails_alone() {
         node.on(BATCH, ALONE, each(ok("second", 2, 1), problem(400, "invalid-command", "not-applied", false)));
 

@@ -1,5 +1,6 @@
 package io.raftlite.node.api;
 
+import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.replica.Applied;
@@ -11,14 +12,14 @@ public final class FramedBatchFormat implements BatchRequest.Format {
     private ByteBuffer out = ByteBuffer.allocate(ApiResponse.TYPICAL_CHARACTERS);
 
     /**
-     * Returns the origin of a command. It is never an idempotency key, for which the frames have no field.
+     * Returns the origin of a command.
      *
-     * @throws IllegalArgumentException if its numbers are invalid
+     * @throws IllegalArgumentException if its numbers or its idempotency key are invalid
      */
     public static Origin origin(CommandFrames.Command command) {
         return command.position()
                 .<Origin>map(at -> new Origin.InSession(at.session(), at.sequence(), at.seen()))
-                .orElseGet(Origin.Anonymous::new);
+                .orElseGet(() -> ApiRequest.origin(command.key()));
     }
 
     @Override

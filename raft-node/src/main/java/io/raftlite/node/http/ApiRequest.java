@@ -53,6 +53,11 @@ public record ApiRequest(
 
     /** Returns how the request's command is deduplicated: by its idempotency key, if it has one. */
     public Origin origin() {
+        return origin(idempotencyKey);
+    }
+
+    /** Like {@link #origin()}, for the key of one command in a batch. */
+    public static Origin origin(String idempotencyKey) {
         if (idempotencyKey.isEmpty()) {
             return new Origin.Anonymous();
         }

@@ -283,7 +283,14 @@ final class SubmitBatch extends BatchRequest {
     }
 
     private void writeReply(SubmitBody body, Applied applied) {
-        Reply reply = Reply.decode(applied.result());
+        Reply reply;
+        try {
+            reply = Reply.decode(applied.result());
+        } catch (IllegalArgumentException ofAnotherCommand) {
+            // The other commands of the batch must still get their results.
+            format.problem(writes.reusedKey());
+            return;
+        }
         Optional<ApiResponse> refusal = handlers.refusal(reply, body.data());
         if (refusal.isPresent()) {
             format.problem(refusal.get());

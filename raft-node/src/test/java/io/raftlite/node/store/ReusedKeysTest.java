@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
+import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +68,25 @@ class ReusedKeysTest {
     private static void rise(OneNode node) throws Exception {
         assertThat(node.send("POST", "/api/v1/members/upgrade", "{\"to\":4}").statusCode())
                 .isEqualTo(200);
+    }
+
+    @Test
+    void a_key_in_a_frame_is_the_key_of_a_single_request() throws Exception {
+        var unused = atFour.send(
+                "POST",
+                "/submit",
+                Map.of("Idempotency-Key", new JsonPrimitive("framed")),
+                "{\"command\":\"INCR framed\"}".getBytes(UTF_8));
+
+        try (RaftClient client =
+                RaftClient.connect(atFour.node().config().advertise().toString())) {
+            assertThat(client.submit("INCR framed", "framed").join().replayed()).isTrue();
+            assertThat(client.submit("INCR other", "framed")
+                            .handle((done, failure) -> failure)
+                            .join())
+                    .hasMessageContaining(REUSED);
+            assertThat(client.submit("INCR framed", "next").join().result()).isEqualTo("2");
+        }
     }
 
     private static Request lock(String name, String lease) {
