@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param limit when the whole request times out
  */
 public record Attempt(ClientRequest request, boolean forwards, Deadline deadline, Deadline limit, Reply reply) {
+    /** The least share of a batch that a transaction takes which both reads and writes. */
+    static final int READING_WRITE_BYTES = BatchStream.MAX_BYTES / CommandFrames.MAX_READING_WRITES;
+
     /** Receives the result of an attempt, once: a response or a failure, such as an {@link HttpFailure}. */
     public interface Reply {
         void take(@Nullable NodeResponse response, @Nullable Throwable failure);
@@ -35,11 +38,6 @@ public record Attempt(ClientRequest request, boolean forwards, Deadline deadline
         }
     }
 
-    /** Returns the cluster incarnation that the request is bound to; empty for any. */
-    String disks() {
-        return request.incarnation().isPresent() ? request.incarnation().get().disks() : "";
-    }
-
     String path() {
         return forwards ? request.pathAndQuery() : request.withoutForwarding();
     }
@@ -47,8 +45,12 @@ public record Attempt(ClientRequest request, boolean forwards, Deadline deadline
     /** Returns the share of a batch that the request takes. Some have small frames, but may have large results. */
     int weightBytes() {
         return request.content().orElseThrow().isReadingWrite()
-                ? Math.max(request.length(), BatchStream.MAX_BYTES / CommandFrames.MAX_READING_WRITES)
+                ? Math.max(request.length(), READING_WRITE_BYTES)
                 : request.length();
+    }
+
+    boolean isSmallReadingWrite() {
+        return weightBytes() > request.length();
     }
 
     /** Returns the deadline, which begins anew with each response to an earlier batch: waiting for those is no failure of the node. */

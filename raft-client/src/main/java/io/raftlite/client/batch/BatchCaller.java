@@ -115,6 +115,8 @@ public final class BatchCaller {
                 ? known
                 : targets.computeIfAbsent(
                         key,
-                        same -> new Target(queues.of(key.node), new Destination(ofGroup, key.node, attempt.path())));
+                        same -> new Target(
+                                queues.of(key.node),
+                                new Destination(ofGroup, key.node, attempt.path(), queues.bulkWindow())));
     }
 }

@@ -50,13 +50,22 @@ final class BatchStreams {
         return all;
     }
 
+    /** Returns whether there is no stream, and none is about to be opened. */
+    boolean isAbsent() {
+        return !mayOpen() && !isOpening.get() && current() == null;
+    }
+
+    private boolean mayOpen() {
+        return isOffered && System.nanoTime() - refusedNanos >= BACKOFF_NANOS;
+    }
+
     void offered() {
         isOffered = true;
     }
 
     /** Opens a stream in the background, with the credentials that {@code caller} has for {@code node}. */
     void openIfOffered(HttpCaller caller, URI node) {
-        if (isOffered && System.nanoTime() - refusedNanos >= BACKOFF_NANOS && !isOpening.getAndSet(true)) {
+        if (mayOpen() && !isOpening.getAndSet(true)) {
             caller.execute(() -> open(caller, node));
         }
     }

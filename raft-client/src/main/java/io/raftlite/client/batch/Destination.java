@@ -1,6 +1,5 @@
 package io.raftlite.client.batch;
 
-import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.text.Endpoint;
@@ -11,8 +10,9 @@ import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +30,12 @@ public final class Destination {
     private final String path;
     private final String target;
     private final boolean hasToken;
-    private final ArrayDeque<Attempt> waiting = new ArrayDeque<>();
+    private final AttemptQueue waiting = new AttemptQueue();
     private final ArrayDeque<Flight> inFlight = new ArrayDeque<>();
-    private long waitingBytes;
+    private final BulkLane bulk;
+
+    /** Whether the node has responded without offering a stream, as it does through a proxy. */
+    private boolean lacksStream;
 
     /** When the node has last executed a batch; long ago at first. */
     private volatile long respondedNanos = System.nanoTime() - Long.MAX_VALUE / 4;
@@ -53,7 +56,8 @@ public final class Destination {
      * @param caller the caller of the group
      * @param path the path and the query, below {@code node}
      */
-    Destination(HttpCaller caller, URI node, String path) {
+    Destination(HttpCaller caller, URI node, String path, BulkWindow window) {
+        this.bulk = new BulkLane(window);
         this.caller = caller;
         this.node = node;
         this.path = path;
@@ -83,12 +87,14 @@ public final class Destination {
     }
 
     void add(Attempt attempt) {
-        waiting.add(attempt);
-        waitingBytes += attempt.weightBytes();
+        boolean isBulky = BulkLane.isBulky(attempt, !lacksStream && !attempt.forwards());
+        if (!(isBulky && bulk.offer(attempt, waiting.after(inFlight)))) {
+            waiting.add(attempt);
+        }
     }
 
     boolean isIdle() {
-        return waiting.isEmpty() && inFlight.isEmpty();
+        return waiting.isEmpty() && inFlight.isEmpty() && bulk.isIdle();
     }
 
     long respondedNanos() {
@@ -97,17 +103,18 @@ public final class Destination {
 
     /** Returns until when each command may wait. */
     LongStream sendByNanos() {
-        return waiting.stream().mapToLong(attempt -> attempt.sendByNanos(respondedNanos));
+        return Stream.concat(waiting.stream(), bulk.waiting().stream())
+                .mapToLong(attempt -> attempt.sendByNanos(respondedNanos));
     }
 
     /** Removes the commands that have waited too long, or whose client is closed, and adds a task for each that fails it. */
     void takeLate(long nowNanos, List<Runnable> failures) {
-        List<Attempt> late = new ArrayList<>();
-        waiting.removeIf(attempt -> (attempt.sendByNanos(respondedNanos) - nowNanos <= 0
-                        || attempt.reply().isClosed())
-                && late.add(attempt));
+        Predicate<Attempt> isLate = attempt -> attempt.sendByNanos(respondedNanos) - nowNanos <= 0
+                || attempt.reply().isClosed();
+        List<Attempt> late = bulk.waiting().remove(isLate);
+        late.addAll(waiting.remove(isLate));
+        bulk.forget(late);
         for (Attempt attempt : late) {
-            waitingBytes -= attempt.weightBytes();
             boolean isStalled = attempt.isStalled(respondedNanos, nowNanos)
                     || attempt.reply().isClosed();
             failures.add(() -> attempt.reply().take(null, isStalled ? stalled() : new Attempt.Backlog()));
@@ -121,16 +128,23 @@ public final class Destination {
 
     /** Returns how long the next batch must wait; {@link Pacing#NEVER} if there is none, or it needs the results of those in flight. */
     long waitNanos(@Nullable BatchStream stream, SendWindow window) {
-        if (waiting.isEmpty() || inFlight.isEmpty()) {
-            return waiting.isEmpty() ? Pacing.NEVER : 0;
+        return bulk.isDue() ? 0 : waitNanosInOrder(stream, window);
+    }
+
+    private long waitNanosInOrder(@Nullable BatchStream stream, SendWindow window) {
+        if (waiting.isEmpty() || bulk.holdsBack(waiting.first())) {
+            return Pacing.NEVER;
         }
-        boolean isLarge = waitingBytes >= LARGE_BYTES || waiting.size() >= CommandFrames.MAX_COMMANDS;
+        if (inFlight.isEmpty()) {
+            return 0;
+        }
+        boolean isLarge = waiting.bytes() >= LARGE_BYTES || waiting.size() >= CommandFrames.MAX_COMMANDS;
         long spacingNanos = isLarge ? 0 : window.spacingNanos();
-        if (spacingNanos == Pacing.NEVER || isHeld || !window.fits(Math.min(waitingBytes, BatchStream.MAX_BYTES))) {
+        if (spacingNanos == Pacing.NEVER || isHeld || !window.fits(Math.min(waiting.bytes(), BatchStream.MAX_BYTES))) {
             return Pacing.NEVER;
         }
         long leftNanos = inFlight.getLast().sentNanos() + spacingNanos - System.nanoTime();
-        isHeld = leftNanos <= 0 && !mayFollow(waiting.element(), stream);
+        isHeld = leftNanos <= 0 && !mayFollow(waiting.first(), stream);
         return isHeld ? Pacing.NEVER : leftNanos;
     }
 
@@ -148,39 +162,39 @@ public final class Destination {
         return true;
     }
 
-    /** Removes the commands for the next batch, which are for one cluster incarnation. A single command may exceed the size. */
-    Flight take(@Nullable BatchStream stream, SendWindow window) {
-        int maxBytes = stream == null ? MAX_HTTP_BYTES : BatchStream.MAX_BYTES;
-        List<Attempt> batch = new ArrayList<>();
-        int bytes = 0;
-        int readingWrites = 0;
-        String disks = null;
-        while (!waiting.isEmpty() && batch.size() < CommandFrames.MAX_COMMANDS) {
-            Attempt attempt = waiting.element();
-            ClientRequest next = attempt.request();
-            readingWrites += next.content().orElseThrow().isReadingWrite() ? 1 : 0;
-            String own = next.incarnation().isPresent() ? attempt.disks() : disks;
-            boolean isForAnother = disks != null && !disks.equals(own);
-            boolean fits =
-                    bytes + attempt.weightBytes() <= maxBytes && readingWrites <= CommandFrames.MAX_READING_WRITES;
-            isHeld = !batch.isEmpty() && !mayFollow(attempt, stream);
-            if (!batch.isEmpty() && (!fits || isForAnother || isHeld)) {
-                break;
-            }
-            bytes += attempt.weightBytes();
-            disks = own;
-            batch.add(waiting.remove());
+    /** Removes the batches that are due. */
+    List<Flight> takeDue(@Nullable BatchStream stream, SendWindow window) {
+        List<Flight> due = new ArrayList<>(1);
+        while (bulk.isDue()) {
+            due.add(bulk.take());
         }
-        waitingBytes -= bytes;
-        inFlight.add(new Flight(batch, Objects.requireNonNullElse(disks, ""), bytes, window, stream));
-        return inFlight.getLast();
+        while (waitNanosInOrder(stream, window) <= 0) {
+            AttemptQueue.Batch batch = waiting.take(stream == null ? MAX_HTTP_BYTES : BatchStream.MAX_BYTES, next -> {
+                isHeld = !mayFollow(next, stream);
+                return !isHeld && !bulk.holdsBack(next);
+            });
+            inFlight.add(Flight.inOrder(batch, window.open(batch.bytes()), stream));
+            due.add(inFlight.getLast());
+        }
+        return due;
     }
 
-    void ended(Flight flight, SentBatch batch) {
-        inFlight.remove(flight);
-        isHeld &= !inFlight.isEmpty();
-        if (batch.isExecuted()) {
-            respondedNanos = batch.endedNanos();
+    void ended(Flight flight, SentBatch batch, SendWindow window, boolean isStreamAbsent) {
+        bulk.forget(flight.attempts());
+        if (flight.isBulk()) {
+            bulk.ended(flight, batch);
+        } else {
+            inFlight.remove(flight);
+            isHeld &= !inFlight.isEmpty();
+            window.close(flight, batch);
+        }
+        if (!batch.isExecuted()) {
+            return;
+        }
+        respondedNanos = batch.endedNanos();
+        if (lacksStream != isStreamAbsent) {
+            lacksStream = isStreamAbsent;
+            waiting.remove(any -> true).forEach(this::add);
         }
     }
 }

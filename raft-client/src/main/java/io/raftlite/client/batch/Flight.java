@@ -6,36 +6,47 @@ import org.jspecify.annotations.Nullable;
 
 /** What a {@link Destination} knows of a batch in flight, to decide whether the next one may follow it. Guarded by the {@link NodeQueue}. */
 final class Flight {
-    private final List<Attempt> attempts;
-    private final String disks;
-    private final long bytes;
+    private final AttemptQueue.Batch batch;
+    private final boolean isBulk;
     private final long provenBytes;
     private final long sentNanos;
     private volatile @Nullable BatchStream carrier;
     private @Nullable TouchedKeys read;
     private @Nullable TouchedKeys written;
 
-    /** @param stream null if there is none */
-    Flight(List<Attempt> attempts, String disks, long bytes, SendWindow window, @Nullable BatchStream stream) {
-        this.attempts = attempts;
-        this.disks = disks;
-        this.bytes = bytes;
-        this.provenBytes = window.open(bytes);
+    private Flight(AttemptQueue.Batch batch, boolean isBulk, long provenBytes, @Nullable BatchStream stream) {
+        this.batch = batch;
+        this.isBulk = isBulk;
+        this.provenBytes = provenBytes;
         this.sentNanos = System.nanoTime();
-        this.carrier = bytes <= BatchStream.MAX_BYTES ? stream : null;
+        this.carrier = batch.bytes() <= BatchStream.MAX_BYTES ? stream : null;
+    }
+
+    /** @param stream null if there is none */
+    static Flight inOrder(AttemptQueue.Batch batch, long provenBytes, @Nullable BatchStream stream) {
+        return new Flight(batch, false, provenBytes, stream);
+    }
+
+    static Flight ofBulk(AttemptQueue.Batch batch, long provenBytes) {
+        return new Flight(batch, true, provenBytes, null);
+    }
+
+    /** Returns whether it is of a {@link BulkLane}. */
+    boolean isBulk() {
+        return isBulk;
     }
 
     List<Attempt> attempts() {
-        return attempts;
+        return batch.attempts();
     }
 
     /** Returns the cluster incarnation that the commands are bound to; empty for any. */
     String disks() {
-        return disks;
+        return batch.disks();
     }
 
     long bytes() {
-        return bytes;
+        return batch.bytes();
     }
 
     /** Returns the bytes that were in flight when this batch left; its response shows that the link carries them. */
@@ -45,6 +56,12 @@ final class Flight {
 
     long sentNanos() {
         return sentNanos;
+    }
+
+    /** Returns whether a window may grow: twice the bytes may take twice as long, and must still leave half of the timeout. */
+    boolean wasQuick(SentBatch ended) {
+        return ended.endedNanos() - sentNanos
+                < attempts().get(0).deadline().timeout().toNanos() / 4;
     }
 
     boolean isOn(BatchStream stream) {
@@ -68,7 +85,7 @@ final class Flight {
 
     private TouchedKeys keysOf(boolean writes) {
         TouchedKeys keys = new TouchedKeys();
-        for (Attempt attempt : attempts) {
+        for (Attempt attempt : attempts()) {
             if (attempt.request().isWrite() == writes) {
                 keys.add(attempt.request());
             }

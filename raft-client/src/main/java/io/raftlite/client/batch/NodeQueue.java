@@ -121,17 +121,19 @@ final class NodeQueue {
         failUnsent(late);
         List<SentBatch> batches = new ArrayList<>(taken.size());
         for (Taken one : taken) {
-            batches.add(new SentBatch(
+            SentBatch batch = new SentBatch(
                     one.destination,
                     one.flight,
-                    batch -> resume(one.destination, () -> {
-                        one.destination.ended(one.flight, batch);
-                        window.close(one.flight, batch);
-                    })));
+                    ended -> resume(
+                            one.destination,
+                            () -> one.destination.ended(one.flight, ended, window, streams.isAbsent())));
+            if (stream == null || one.flight.isBulk()) {
+                batch.sendOverHttp(delivery::deliver);
+            } else {
+                batches.add(batch);
+            }
         }
-        if (stream == null) {
-            batches.forEach(batch -> batch.sendOverHttp(delivery::deliver));
-        } else {
+        if (stream != null) {
             write(stream, batches);
         }
     }
@@ -144,9 +146,7 @@ final class NodeQueue {
             Destination destination = ready.remove();
             // A batch has the time of its most urgent command, so late commands must not join it.
             destination.takeLate(now, late);
-            while (destination.waitNanos(stream, window) <= 0) {
-                taken.add(new Taken(destination, destination.take(stream, window)));
-            }
+            destination.takeDue(stream, window).forEach(flight -> taken.add(new Taken(destination, flight)));
             destination.isReady = false;
             var unused = becomesReady(destination);
         }

@@ -10,12 +10,17 @@ import java.util.concurrent.ConcurrentHashMap;
 final class NodeQueues implements HttpCaller.Listener {
     private final HttpCaller caller;
     private final ResultDelivery delivery;
+    private final BulkWindow bulkWindow = new BulkWindow();
     private final Map<String, NodeQueue> queues = new ConcurrentHashMap<>();
 
     /** @param caller the caller that owns the connections */
     NodeQueues(HttpCaller caller) {
         this.caller = caller;
         this.delivery = new ResultDelivery(caller.callbacks());
+    }
+
+    BulkWindow bulkWindow() {
+        return bulkWindow;
     }
 
     /** Returns the queue of a node, for its address or that of one of its groups. */

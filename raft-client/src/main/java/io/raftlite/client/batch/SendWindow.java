@@ -38,10 +38,7 @@ final class SendWindow {
             pacing.onRound(flight.sentNanos(), batch.endedNanos());
         }
         boolean hasToken = batch.destination().hasToken();
-        // Twice the bytes may take twice as long, and must still leave half of the timeout.
-        boolean isQuick = batch.endedNanos() - flight.sentNanos()
-                < flight.attempts().get(0).deadline().timeout().toNanos() / 4;
-        limitBytes = isQuick && !batch.isCongested()
+        limitBytes = flight.wasQuick(batch) && !batch.isCongested()
                 ? Math.min(
                         hasToken ? MAX_BYTES : 2 * MAX_BYTES,
                         Math.max(limitBytes, 2 * flight.provenBytes() + BatchStream.MAX_BYTES / 2))

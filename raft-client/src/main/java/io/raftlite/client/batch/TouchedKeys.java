@@ -20,25 +20,37 @@ final class TouchedKeys {
             Pattern.compile("(?:SET |INCR |CAS |(?:GET|DEL) (?=[!-<>-~]+\\z))([!-<>-~]{1,200})(?:[ =]|\\z)");
 
     private final Set<String> keys = new HashSet<>();
+    private final Set<String> changed = new HashSet<>();
+
+    /** The keys in conditions. The log orders those against other writes, and reads do not change them. */
+    private final Set<String> compared = new HashSet<>();
+
     private boolean isAny;
 
+    static TouchedKeys of(ClientRequest request) {
+        TouchedKeys keys = new TouchedKeys();
+        keys.add(request);
+        return keys;
+    }
+
     void add(ClientRequest request) {
-        CommandFrames.Command command = CommandFrames.readCommand(
-                ByteBuffer.wrap(request.content().orElseThrow().bytes()).position(Integer.BYTES));
+        CommandFrames.Command command = request.frame();
         ByteBuffer bytes = command.bytes();
         switch (command.kind()) {
             case KEY -> keys.add(StandardCharsets.UTF_8.decode(bytes).toString());
             case TRANSACTION -> {
-                for (StoreTransaction.Step step : StoreTransaction.decode(bytes).steps()) {
+                StoreTransaction transaction = StoreTransaction.decode(bytes);
+                transaction.conditions().forEach(condition -> compared.add(condition.key()));
+                for (StoreTransaction.Step step : transaction.steps()) {
                     isAny |= step.action() == StoreTransaction.Action.DELETE_PREFIX;
-                    keys.add(step.key());
+                    add(step.key(), !step.action().isRead());
                 }
             }
             case PLAIN -> {
                 Matcher text = ONE_KEY.matcher(
                         StandardCharsets.ISO_8859_1.decode(bytes.limit(Math.min(bytes.limit(), HEAD_BYTES))));
                 if (text.lookingAt()) {
-                    keys.add(text.group(1));
+                    add(text.group(1), request.isWrite());
                 } else {
                     isAny = true;
                 }
@@ -46,12 +58,27 @@ final class TouchedKeys {
         }
     }
 
+    private void add(String key, boolean isChanged) {
+        keys.add(key);
+        if (isChanged) {
+            changed.add(key);
+        }
+    }
+
+    /** Returns whether the order of both matters, because one changes a key that the other uses. */
+    boolean conflictsWith(TouchedKeys other) {
+        return isAny || other.isAny || changes(other) || other.changes(this);
+    }
+
+    private boolean changes(TouchedKeys other) {
+        return !Collections.disjoint(other.keys, changed) || !Collections.disjoint(other.compared, changed);
+    }
+
     boolean overlaps(ClientRequest request) {
         if (isAny || keys.isEmpty()) {
             return isAny;
         }
-        TouchedKeys other = new TouchedKeys();
-        other.add(request);
+        TouchedKeys other = of(request);
         return other.isAny || !Collections.disjoint(keys, other.keys);
     }
 }

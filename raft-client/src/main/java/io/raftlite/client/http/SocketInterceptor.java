@@ -9,11 +9,14 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 import okhttp3.Connection;
 import okhttp3.Interceptor;
+import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /** Before each request, checks that an idle socket is still open, and sets TCP_NODELAY. OkHttp does neither in time. */
 final class SocketInterceptor implements Interceptor {
     private static final long IDLE_NANOS = 50_000_000;
+
+    private static final long LARGE_BYTES = 64 << 10;
 
     private final Map<Connection, Long> lastUses = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -28,6 +31,11 @@ final class SocketInterceptor implements Interceptor {
         }
         // Without this, a small request may wait 40 ms for the acknowledgement of the previous one.
         connection.socket().setTcpNoDelay(true);
+        RequestBody body = chain.request().body();
+        if (body != null && body.contentLength() > LARGE_BYTES) {
+            // After a timeout, the unsent bytes of a closed socket would keep a slow link from carrying the retry.
+            connection.socket().setSoLinger(true, 0);
+        }
         try {
             return chain.proceed(chain.request());
         } finally {

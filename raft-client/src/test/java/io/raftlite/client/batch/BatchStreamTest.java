@@ -202,7 +202,7 @@ class BatchStreamTest {
     @ParameterizedTest
     @CsvSource({"1, Backlog", "30, HttpFailure"})
     void a_late_command_blames_the_node_only_if_that_is_silent(int silentSeconds, String expected) {
-        Destination destination = new Destination(caller, url, "/");
+        Destination destination = new Destination(caller, url, "/", new BulkWindow());
         long respondedNanos = destination.respondedNanos();
         Deadline deadline = Deadline.in(LONG, respondedNanos - LONG.toNanos() / 2);
         List<String> failures = new ArrayList<>();
