@@ -1,0 +1,63 @@
+package io.raftlite.client.isolation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Code of a program that blocks the first thread that runs it, until it is closed. */
+final class Callback implements Runnable, AutoCloseable {
+    private final Thread creator = Thread.currentThread();
+    private final CompletableFuture<Thread> entered = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private volatile boolean hasRunOnTimer;
+    private volatile @Nullable Throwable failure;
+
+    void attachTo(CompletableFuture<?> future) {
+        var unused = future.whenComplete((result, reason) -> {
+            failure = reason;
+            run();
+        });
+    }
+
+    @Override
+    public void run() {
+        Thread thread = Thread.currentThread();
+        if (thread.getName().contains("timer") || thread.getName().contains("DelayScheduler")) {
+            hasRunOnTimer = true;
+        }
+        // A blocked timer would fail all tests in the JVM, and hide which of them is at fault.
+        if (entered.complete(thread) && !hasRunOnTimer && !thread.equals(creator)) {
+            released.join();
+        }
+    }
+
+    /** Runs this callback inside a function that returns {@code result}. */
+    <T> T returning(T result) {
+        run();
+        return result;
+    }
+
+    /** Waits until this callback runs. Returns false if it was attached too late, so that the test's own thread has run it. */
+    boolean awaitEntry(String what) {
+        Thread thread = Waits.await(what, entered);
+        assertThat(hasRunOnTimer)
+                .withFailMessage("%s ran on the thread %s", what, thread.getName())
+                .isFalse();
+        return !thread.equals(creator);
+    }
+
+    void onEntry(Runnable task) {
+        var unused = entered.thenRun(task);
+    }
+
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    @Override
+    public void close() {
+        released.complete(true);
+    }
+}
