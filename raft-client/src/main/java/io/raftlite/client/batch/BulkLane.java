@@ -1,5 +1,6 @@
 package io.raftlite.client.batch;
 
+import io.raftlite.protocol.CommandFrames;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -9,11 +10,14 @@ import java.util.stream.Stream;
  * The transactions of a {@link Destination} that travel side by side, as HTTP requests. Only a stream lets batches overlap in order. Without
  * one, each round trip would carry one large value, or eight transactions that read, and all other commands would wait for those.
  *
- * <p>The order of each key is kept: a transaction enters only if no earlier command conflicts with it, and a later command that conflicts
- * waits for it. The exception are small transactions that both read and write: a hot key would else limit them again. Guarded by the
+ * <p>Without a fault, each key keeps its order: a transaction enters only if no earlier command conflicts with it, and a later command that conflicts
+ * waits for it. The exception is a backlog of small transactions that read and write: a hot key would else limit them again. Guarded by the
  * {@link NodeQueue}.
  */
 final class BulkLane {
+    /** A shorter burst loses little by keeping its order. */
+    private static final int MIN_BACKLOG = 2 * CommandFrames.MAX_READING_WRITES;
+
     private final BulkWindow window;
     private final AttemptQueue waiting = new AttemptQueue();
     private final List<Flight> inFlight = new ArrayList<>();
@@ -25,11 +29,15 @@ final class BulkLane {
         this.window = window;
     }
 
-    /** @param hasStream whether a stream would keep its batch in order */
-    static boolean isBulky(Attempt attempt, boolean hasStream) {
+    /**
+     * @param hasStream whether a stream would keep its batch in order
+     * @param backlog the commands that wait outside this lane
+     */
+    boolean isFor(Attempt attempt, boolean hasStream, int backlog) {
         return attempt.weightBytes() >= (hasStream ? BatchStream.MAX_BYTES + 1 : Attempt.READING_WRITE_BYTES)
                 && attempt.request().isWrite()
-                && attempt.request().isStoreFrame();
+                && attempt.request().isStoreFrame()
+                && (!attempt.isSmallReadingWrite() || backlog >= MIN_BACKLOG || !isIdle());
     }
 
     AttemptQueue waiting() {
@@ -83,7 +91,7 @@ final class BulkLane {
 
     Flight take() {
         AttemptQueue.Batch batch = waiting.take(BatchStream.MAX_BYTES, next -> true);
-        Flight flight = Flight.ofBulk(batch, window.open(batch.bytes()));
+        Flight flight = Flight.ofBulk(batch, window.fits(batch.bytes(), true), window.open(batch.bytes()));
         inFlight.add(flight);
         return flight;
     }
@@ -91,5 +99,10 @@ final class BulkLane {
     void ended(Flight flight, SentBatch batch) {
         inFlight.remove(flight);
         window.close(flight, batch);
+        for (int i = 0; i < flight.attempts().size(); i++) {
+            if (batch.isCrowdedOut(i)) {
+                waiting.add(flight.attempts().get(i));
+            }
+        }
     }
 }

@@ -1,8 +1,8 @@
 package io.raftlite.client.batch;
 
 /**
- * Limits the requests of all {@link BulkLane}s of one client, which share its link. A slow start would cost a distant client many round
- * trips, so the window begins open, and shrinks when the link or a node proves too small. Thread-safe.
+ * Limits the requests of all {@link BulkLane}s of one client, which share its link. Requests that are too many for the link
+ * would all time out together. So the window follows the rate that responses have proven. Thread-safe.
  */
 final class BulkWindow {
     private static final long MAX_BYTES = 16 << 20;
@@ -13,7 +13,11 @@ final class BulkWindow {
     /** Beyond so many requests, a further one waits until it is full. */
     private static final int MAX_PARTLY_FILLED = 16;
 
-    private long limitBytes = MAX_BYTES;
+    /** Commands that wait give up on a node after half of an attempt's timeout. */
+    private static final double SHARE_OF_TIMEOUT = 0.45;
+
+    private long limitBytes = 256 << 10;
+    private double maxGrowth = Double.MAX_VALUE;
     private long inFlightBytes;
     private int inFlight;
 
@@ -33,8 +37,12 @@ final class BulkWindow {
         inFlightBytes -= flight.bytes();
         if (batch.isCongested()) {
             limitBytes = Math.min(limitBytes, flight.provenBytes() / 2);
-        } else if (flight.wasQuick(batch)) {
-            limitBytes = Math.min(MAX_BYTES, Math.max(limitBytes, 2 * flight.provenBytes()));
+            // The rate says nothing about the memory of the node.
+            maxGrowth = 2;
+            return;
         }
+        double growth = Math.min(maxGrowth, SHARE_OF_TIMEOUT / flight.shareOfTimeout(batch));
+        long provenBytes = (long) Math.min(MAX_BYTES, growth * flight.provenBytes());
+        limitBytes = growth < 1 ? provenBytes : Math.max(limitBytes, provenBytes);
     }
 }

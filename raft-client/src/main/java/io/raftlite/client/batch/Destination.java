@@ -87,7 +87,7 @@ public final class Destination {
     }
 
     void add(Attempt attempt) {
-        boolean isBulky = BulkLane.isBulky(attempt, !lacksStream && !attempt.forwards());
+        boolean isBulky = bulk.isFor(attempt, !lacksStream && !attempt.forwards(), waiting.size());
         if (!(isBulky && bulk.offer(attempt, waiting.after(inFlight)))) {
             waiting.add(attempt);
         }

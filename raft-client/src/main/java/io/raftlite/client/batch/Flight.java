@@ -6,17 +6,24 @@ import org.jspecify.annotations.Nullable;
 
 /** What a {@link Destination} knows of a batch in flight, to decide whether the next one may follow it. Guarded by the {@link NodeQueue}. */
 final class Flight {
+    private enum Kind {
+        IN_ORDER,
+        BULK,
+        /** Of a {@link BulkLane} whose window is too small for it, so that it travels alone. */
+        BULK_ALONE
+    }
+
     private final AttemptQueue.Batch batch;
-    private final boolean isBulk;
+    private final Kind kind;
     private final long provenBytes;
     private final long sentNanos;
     private volatile @Nullable BatchStream carrier;
     private @Nullable TouchedKeys read;
     private @Nullable TouchedKeys written;
 
-    private Flight(AttemptQueue.Batch batch, boolean isBulk, long provenBytes, @Nullable BatchStream stream) {
+    private Flight(AttemptQueue.Batch batch, Kind kind, long provenBytes, @Nullable BatchStream stream) {
         this.batch = batch;
-        this.isBulk = isBulk;
+        this.kind = kind;
         this.provenBytes = provenBytes;
         this.sentNanos = System.nanoTime();
         this.carrier = batch.bytes() <= BatchStream.MAX_BYTES ? stream : null;
@@ -24,16 +31,20 @@ final class Flight {
 
     /** @param stream null if there is none */
     static Flight inOrder(AttemptQueue.Batch batch, long provenBytes, @Nullable BatchStream stream) {
-        return new Flight(batch, false, provenBytes, stream);
+        return new Flight(batch, Kind.IN_ORDER, provenBytes, stream);
     }
 
-    static Flight ofBulk(AttemptQueue.Batch batch, long provenBytes) {
-        return new Flight(batch, true, provenBytes, null);
+    static Flight ofBulk(AttemptQueue.Batch batch, boolean fitsWindow, long provenBytes) {
+        return new Flight(batch, fitsWindow ? Kind.BULK : Kind.BULK_ALONE, provenBytes, null);
     }
 
     /** Returns whether it is of a {@link BulkLane}. */
     boolean isBulk() {
-        return isBulk;
+        return kind != Kind.IN_ORDER;
+    }
+
+    boolean isSideBySide() {
+        return kind == Kind.BULK;
     }
 
     List<Attempt> attempts() {
@@ -60,8 +71,12 @@ final class Flight {
 
     /** Returns whether a window may grow: twice the bytes may take twice as long, and must still leave half of the timeout. */
     boolean wasQuick(SentBatch ended) {
-        return ended.endedNanos() - sentNanos
-                < attempts().get(0).deadline().timeout().toNanos() / 4;
+        return shareOfTimeout(ended) < 0.25;
+    }
+
+    double shareOfTimeout(SentBatch ended) {
+        return (double) (ended.endedNanos() - sentNanos)
+                / attempts().get(0).deadline().timeout().toNanos();
     }
 
     boolean isOn(BatchStream stream) {

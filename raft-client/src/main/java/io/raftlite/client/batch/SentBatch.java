@@ -6,6 +6,7 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StreamFrames;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for one destination, from their sending until their results are delivered. Used by one thread at a time. */
@@ -134,13 +136,31 @@ final class SentBatch {
         return wasDeclined
                 || response == null
                 || response.each().isEmpty()
-                || response.each().get(response.each().size() - 1).status() >= 500;
+                || response.each().get(response.each().size() - 1).status() >= 500
+                || (flight.isSideBySide() && IntStream.range(0, attempts.size()).anyMatch(this::isCrowdedOut));
+    }
+
+    /**
+     * Returns whether the node had no memory for a command, perhaps because of the requests beside it. It then returns to its {@link
+     * BulkLane}: during the pause of a retry, later writes of its key would overtake it.
+     */
+    boolean isCrowdedOut(int position) {
+        if (!flight.isSideBySide() || response == null) {
+            return false;
+        }
+        NodeResponse own =
+                response.each().size() == attempts.size() ? response.each().get(position) : response;
+        return own.problem()
+                .filter(problem -> problem.isNotApplied() && problem.code().equals(ErrorCodes.OVERLOADED))
+                .isPresent();
     }
 
     /** Gives each command its result. */
     void reply() {
         for (int i = 0; i < attempts.size(); i++) {
-            reply(i);
+            if (!isCrowdedOut(i)) {
+                reply(i);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftlite.client.batch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
@@ -41,7 +42,8 @@ class BulkLaneTest {
     }
 
     @Test
-    void large_values_leave_side_by_side_and_a_read_of_another_key_does_not_wait() {
+    void large_values_leave_side_by_side_and_a_read_of_another_key_does_not_wait() throws IOException {
+        proveLink();
         IntStream.range(0, 40).forEach(i -> add(large("file" + i)));
         add(ClientRequest.command("GET other"));
 
@@ -61,6 +63,7 @@ class BulkLaneTest {
     @ParameterizedTest
     @MethodSource("usesOfKey")
     void a_large_value_keeps_its_place_among_the_commands_for_its_key(ClientRequest use) throws IOException {
+        proveLink();
         List<ClientRequest> requests = List.of(large("k"), use, large("k"));
         requests.forEach(this::add);
 
@@ -76,10 +79,11 @@ class BulkLaneTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 31", "false, 1"})
-    void transactions_that_read_leave_side_by_side_only_if_no_stream_is_offered(boolean isStreamAbsent, int requests)
-            throws IOException {
-        IntStream.range(0, 256).forEach(i -> add(getAndSet("k")));
+    @CsvSource({"true, 256, 30", "true, 24, 1", "false, 256, 1"})
+    void transactions_that_read_leave_side_by_side_only_as_a_backlog_without_a_stream(
+            boolean isStreamAbsent, int count, int requests) throws IOException {
+        proveLink();
+        IntStream.range(0, count).forEach(i -> add(getAndSet("k")));
 
         succeed(due().get(0), isStreamAbsent);
 
@@ -88,6 +92,7 @@ class BulkLaneTest {
 
     @Test
     void after_timeouts_one_value_leaves_at_a_time_until_the_link_is_quick_again() throws IOException {
+        proveLink();
         IntStream.range(0, 4).forEach(i -> add(large("first" + i)));
         due().forEach(flight ->
                 destination.ended(flight, sent(flight).end(null, new IOException("timeout")), window, false));
@@ -98,6 +103,39 @@ class BulkLaneTest {
 
         assertThat(alone).hasSize(1);
         assertThat(due()).hasSize(2);
+    }
+
+    @Test
+    void one_value_proves_the_link_before_others_join_it() {
+        IntStream.range(0, 4).forEach(i -> add(large("file" + i)));
+
+        assertThat(due()).hasSize(1);
+    }
+
+    @Test
+    void a_value_that_others_have_crowded_out_stays_before_a_later_write_until_it_is_refused_alone()
+            throws IOException {
+        proveLink();
+        ClientRequest older = large("k");
+        add(older);
+        add(ClientRequest.command("SET k=new"));
+        ByteBuffer body = UTF_8.encode(
+                FakeNode.problem(429, "overloaded", "not-applied", true).body());
+        NodeResponse refusal = NodeResponse.of(NODE, 429, "", "application/problem+json", body);
+
+        for (boolean isAlone : List.of(false, true)) {
+            Flight flight = due().get(0);
+            SentBatch refused = sent(flight).end(refusal, null);
+            destination.ended(flight, refused, window, false);
+
+            assertThat(flight.attempts()).extracting(Attempt::request).containsExactly(older);
+            assertThat(refused.isCrowdedOut(0)).isNotEqualTo(isAlone);
+        }
+    }
+
+    private void proveLink() throws IOException {
+        add(large("probe"));
+        succeed(due().get(0), false);
     }
 
     private static ClientRequest large(String key) {
