@@ -224,6 +224,11 @@ final class LeaderRequest implements Attempt.Reply {
     }
 
     private void onFailure(HttpFailure reason) {
+        if (isClosed() && !reason.sent()) {
+            // The node has not failed, and the other handles of this group must keep their leader.
+            refuse(ClientFutures.closed());
+            return;
+        }
         URI node = Objects.requireNonNull(currentNode);
         note(node, String.valueOf(reason.getMessage()));
         endpoints.forget(node);

@@ -102,6 +102,34 @@ class BatchCallerTest {
     }
 
     @Test
+    void a_closed_client_does_not_make_its_group_forget_the_leader() {
+        Duration limit = Duration.ofMinutes(1);
+        Endpoints endpoints = new Endpoints(List.of(node.url()));
+        endpoints.setLeader(node.url());
+        node.on(BATCH, ALONE);
+
+        try (HttpCaller caller = new HttpCaller(limit, endpoints, FakeNode.noSecurity())) {
+            BatchCaller group = new BatchCaller(caller);
+            BatchCaller handle = group.handle(endpoints);
+            List<CompletableFuture<NodeResponse>> results = Stream.of(group, handle)
+                    .map(batches -> new LeaderRequest(
+                                    batches,
+                                    endpoints,
+                                    ClientRequest.command("SET k=v"),
+                                    Deadline.in(limit),
+                                    limit,
+                                    unused -> {})
+                            .begin())
+                    .toList();
+            handle.caller().close();
+            gate.countDown();
+
+            assertThatThrownBy(results.get(1)::join).hasMessageContaining("closed; nothing was done");
+            assertThat(endpoints.leader()).contains(node.url());
+        }
+    }
+
+    @Test
     void commands_with_keys_share_a_batch() {
         node.on(BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
 
