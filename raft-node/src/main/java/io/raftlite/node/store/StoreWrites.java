@@ -256,7 +256,13 @@ final class StoreWrites {
      * Drops the value from a reply, but keeps its outcome: the client must learn that, and can read the value itself.
      */
     static Applied withoutText(Applied applied) {
-        Reply reply = Reply.decode(applied.result());
+        Reply reply;
+        try {
+            reply = Reply.decode(applied.result());
+        } catch (IllegalArgumentException ofAnotherCommand) {
+            // A reused idempotency key replays any result. The response refuses it.
+            return applied;
+        }
         return with(applied, new Reply(reply.outcome(), "NO: the value is too large for this answer", reply.version()));
     }
 }

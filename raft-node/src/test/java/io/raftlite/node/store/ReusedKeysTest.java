@@ -7,6 +7,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.replica.Applied;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -209,5 +211,12 @@ class ReusedKeysTest {
 
     private static String withoutMark(String response) {
         return response.replace(",\"replayed\":true", "");
+    }
+
+    @Test
+    void the_replayed_result_of_another_command_does_not_fail_for_lack_of_memory() {
+        Applied other = new Applied(ByteBuffer.wrap(new byte[] {-1}), 1, 1, true);
+
+        assertThat(StoreWrites.withoutText(other)).isSameAs(other);
     }
 }
