@@ -80,7 +80,7 @@ final class KeyCalls {
         return !StoreTransactionResult.isTransactionResult(result) || StoreTransactionResult.isDone(result);
     }
 
-    /** Reads any key.  */
+    /** Reads any key. */
     <T> CompletableFuture<Optional<T>> read(String key, ReadOptions options, Function<byte[], T> value) {
         Supplier<CompletableFuture<NodeResponse>> request = () -> cluster.commands()
                 .read(ClientRequest.value(StoreRequests.requireKey(key)), () -> readAlone(key), options);

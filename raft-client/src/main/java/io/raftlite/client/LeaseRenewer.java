@@ -311,7 +311,7 @@ final class LeaseRenewer {
                 .complete(null));
     }
 
-    /** Marks leases as lost, and notifies their users.  */
+    /** Marks leases as lost, and notifies their users. */
     private CountDownLatch lose(List<LeaseState> lost, RaftClientException reason) {
         List<Runnable> listeners = new ArrayList<>();
         synchronized (this) {

@@ -7,7 +7,7 @@
  *   {@link SessionWriter}   numbers writes, so that repeated ones are recognised
  *   {@link RequestQueue}    sends all other requests; both are a {@link BoundedSendQueue}
  *   {@code LeaderRequest}   tries one node after the other until one responds
- *   {@link ClientFutures}   completes the futures of the program
+ *   {@link ClientFutures}   turns a response into the program's future
  * </pre>
  *
  * <p>Internal: it may change with every version.
