@@ -95,12 +95,16 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
 
     /** Queues the request of one of the clients that share this queue. */
     CompletableFuture<NodeResponse> send(Sender sender, ClientRequest request) {
+        return send(sender, request, timeout);
+    }
+
+    CompletableFuture<NodeResponse> send(Sender sender, ClientRequest request, Duration timeout) {
         Waiting queued;
         List<Runnable> steps;
         try {
             // One lock for both: most requests can be sent at once.
             synchronized (this) {
-                queued = enqueue(sender, request);
+                queued = enqueue(sender, request, timeout);
                 steps = nextSteps();
             }
         } catch (RaftClientException refusal) {
@@ -159,7 +163,7 @@ abstract sealed class BoundedSendQueue permits RequestQueue, SessionWriter {
         bytes += sizeBytes(request.request);
     }
 
-    private Waiting enqueue(Sender sender, ClientRequest request) {
+    private Waiting enqueue(Sender sender, ClientRequest request, Duration timeout) {
         long size = sizeBytes(request);
         // A thread that delivers responses must not block. Its request continues a call that has been admitted.
         boolean isAdmitted = !maxBlock.isZero() && Callbacks.isCollecting();

@@ -3,6 +3,7 @@ package io.raftlite.client.calls;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.ReadOptions;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RequestOptions;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,7 @@ public final class CommandSender {
     /** How long no frames of a kind are sent after an older node has refused one, or the token has no session left. */
     private static final long FALLBACK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Larger commands fill a batch soon, and travel faster side by side. */
+    /** Larger commands or results fill a batch soon, and travel faster side by side. */
     private static final int MAX_KEYED_BYTES = 8 << 10;
 
     /** The refusals of an older node, and of a proxy or an application that serves only single commands. */
@@ -34,11 +36,15 @@ public final class CommandSender {
     private final AtomicLong storeFallbackUntilNanos;
     private final AtomicLong keyedFallbackUntilNanos;
 
+    /** The largest result of a keyed command for a state machine of the user; -1 before the first. */
+    private final AtomicInteger largestKeyedResult;
+
     CommandSender(LeaderCaller leader, Optional<SessionWriter> session) {
         this.leader = leader;
         this.session = session;
         this.storeFallbackUntilNanos = new AtomicLong(System.nanoTime());
         this.keyedFallbackUntilNanos = new AtomicLong(System.nanoTime());
+        this.largestKeyedResult = new AtomicInteger(-1);
     }
 
     /** Creates a handle on the session and the queues of a group. */
@@ -47,6 +53,7 @@ public final class CommandSender {
         this.session = group.session;
         this.storeFallbackUntilNanos = group.storeFallbackUntilNanos;
         this.keyedFallbackUntilNanos = group.keyedFallbackUntilNanos;
+        this.largestKeyedResult = group.largestKeyedResult;
     }
 
     LeaderCaller leader() {
@@ -55,11 +62,25 @@ public final class CommandSender {
 
     public CompletableFuture<NodeResponse> send(ClientRequest request) {
         if (request.isKeyed() && request.isBatchable()) {
-            return sendKeyed(request);
+            return request.target() == ClientRequest.Target.ANY_MACHINE
+                    ? sendKeyedToMachine(request)
+                    : sendKeyed(request);
         }
         return request.isOnce() && request.isBatchable() && session.isPresent()
                 ? session.get().send(leader.sender(), request)
                 : leader.send(request);
+    }
+
+    /** A node drops the results that are too large for their batch, and keeps few for a retry. So only small results allow batches. */
+    private CompletableFuture<NodeResponse> sendKeyedToMachine(ClientRequest frame) {
+        int largest = largestKeyedResult.get();
+        return (largest < 0 || largest > MAX_KEYED_BYTES ? leader.send(frame.alone()) : sendKeyed(frame))
+                .thenApply(response -> {
+                    response.done()
+                            .ifPresent(done -> largestKeyedResult.accumulateAndGet(
+                                    done.bytes().remaining(), Math::max));
+                    return response;
+                });
     }
 
     /** The fallback has the same key, so it is safe after an attempt with an unknown outcome too. */
@@ -67,13 +88,15 @@ public final class CommandSender {
         if (frame.length() > MAX_KEYED_BYTES || System.nanoTime() - keyedFallbackUntilNanos.get() < 0) {
             return leader.send(frame.alone());
         }
-        return leader.send(frame).exceptionallyCompose(failure -> {
+        CompletableFuture<NodeResponse> sent = leader.send(frame);
+        Deadline deadline = leader.deadline();
+        return sent.exceptionallyCompose(failure -> {
             RaftClientException first = ClientFutures.toClientException(failure);
             if (!NO_KEYED_FRAMES.contains(first.code())) {
                 return CompletableFuture.failedFuture(first);
             }
             keyedFallbackUntilNanos.set(System.nanoTime() + FALLBACK_NANOS);
-            return leader.send(frame.alone()).exceptionally(second -> {
+            return leader.sendInstead(frame.alone(), deadline).exceptionally(second -> {
                 throw outcomeOfBoth(first, ClientFutures.toClientException(second));
             });
         });
@@ -96,7 +119,9 @@ public final class CommandSender {
         if ((frame.isOnce() && session.isEmpty()) || System.nanoTime() - storeFallbackUntilNanos.get() < 0) {
             return leader.send(fallback.get());
         }
-        return send(frame).exceptionallyCompose(failure -> {
+        CompletableFuture<NodeResponse> sent = send(frame);
+        Deadline deadline = leader.deadline();
+        return sent.exceptionallyCompose(failure -> {
             RaftClientException reason = ClientFutures.toClientException(failure);
             boolean isOlderNode = reason instanceof RaftClientException.InvalidCommand
                     && reason.code().equals(ErrorCodes.MALFORMED);
@@ -105,7 +130,7 @@ public final class CommandSender {
             } else if (!reason.code().equals(SessionWriter.OTHER_INCARNATION)) {
                 return CompletableFuture.failedFuture(reason);
             }
-            return leader.send(fallback.get());
+            return leader.sendInstead(fallback.get(), deadline);
         });
     }
 
@@ -126,9 +151,9 @@ public final class CommandSender {
                 () -> withOptions(alone.get(), options).of(incarnation);
         CompletableFuture<NodeResponse> first =
                 readInBatch(frame.with(RequestOptions.of(options.consistency())).of(incarnation), waiting);
-        return first.handle((response, failure) ->
-                        mayBeBefore(options.minIndex(), response, failure) ? leader.send(waiting.get()) : first)
-                .thenCompose(chosen -> chosen);
+        Deadline deadline = leader.deadline();
+        return first.handle((response, failure) -> mayBeBefore(options.minIndex(), response, failure))
+                .thenCompose(isEarly -> isEarly ? leader.sendInstead(waiting.get(), deadline) : first);
     }
 
     private CompletableFuture<NodeResponse> readInBatch(ClientRequest frame, Supplier<ClientRequest> alone) {

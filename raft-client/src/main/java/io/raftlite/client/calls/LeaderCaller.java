@@ -80,6 +80,16 @@ public final class LeaderCaller {
         return (request.isBatchable() ? batched : unbatched).send(sender, request);
     }
 
+    /** Returns the deadline of a request that was queued just now. */
+    Deadline deadline() {
+        return Deadline.in(timeout);
+    }
+
+    /** Queues a request that replaces another, and has only the time that is left of that. */
+    CompletableFuture<NodeResponse> sendInstead(ClientRequest request, Deadline deadline) {
+        return (request.isBatchable() ? batched : unbatched).send(sender, request, deadline.left());
+    }
+
     /** Sends a request without queuing it. */
     public CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline) {
         return send(request, deadline, attemptTimeout);

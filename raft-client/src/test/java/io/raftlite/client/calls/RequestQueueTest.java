@@ -162,4 +162,17 @@ class RequestQueueTest {
 
         assertThat(awaited.join()).isInstanceOf(Unavailable.class);
     }
+
+    @Test
+    void a_replacement_has_only_the_time_that_is_left() {
+        List<Duration> timeouts = new ArrayList<>();
+        BoundedSendQueue.Sender sender = (request, deadline) -> {
+            timeouts.add(deadline.timeout());
+            return CompletableFuture.completedFuture(RESPONSE);
+        };
+
+        assertThat(queue(Duration.ofMinutes(1)).send(sender, SCAN, Duration.ofSeconds(7)))
+                .isCompleted();
+        assertThat(timeouts).containsExactly(Duration.ofSeconds(7));
+    }
 }

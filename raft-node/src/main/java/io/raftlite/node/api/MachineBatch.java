@@ -72,6 +72,6 @@ final class MachineBatch extends BatchRequest {
     private static Applied unknownOutcome(Applied applied) {
         throw new RaftException.OutcomeUnknown("the command was applied at index " + applied.index()
                 + ", but there is no memory for its result in this batch; send it again with its number in"
-                + " the session");
+                + " the session, or with its key");
     }
 }
