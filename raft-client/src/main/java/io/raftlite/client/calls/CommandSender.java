@@ -36,7 +36,7 @@ public final class CommandSender {
     private final AtomicLong storeFallbackUntilNanos;
     private final AtomicLong keyedFallbackUntilNanos;
 
-    /** The largest result of a keyed command for a state machine of the user; -1 before the first. */
+    /** The largest result of a keyed command ; -1 before the first. */
     private final AtomicInteger largestKeyedResult;
 
     CommandSender(LeaderCaller leader, Optional<SessionWriter> session) {
@@ -62,9 +62,7 @@ public final class CommandSender {
 
     public CompletableFuture<NodeResponse> send(ClientRequest request) {
         if (request.isKeyed() && request.isBatchable()) {
-            return request.target() == ClientRequest.Target.ANY_MACHINE
-                    ? sendKeyedToMachine(request)
-                    : sendKeyed(request);
+            return sendKeyed(request);
         }
         return request.isOnce() && request.isBatchable() && session.isPresent()
                 ? session.get().send(leader.sender(), request)
@@ -72,9 +70,9 @@ public final class CommandSender {
     }
 
     /** A node drops the results that are too large for their batch, and keeps few for a retry. So only small results allow batches. */
-    private CompletableFuture<NodeResponse> sendKeyedToMachine(ClientRequest frame) {
+    private CompletableFuture<NodeResponse> sendKeyed(ClientRequest frame) {
         int largest = largestKeyedResult.get();
-        return (largest < 0 || largest > MAX_KEYED_BYTES ? leader.send(frame.alone()) : sendKeyed(frame))
+        return (largest < 0 || largest > MAX_KEYED_BYTES ? leader.send(frame.alone()) : sendKeyedInBatch(frame))
                 .thenApply(response -> {
                     response.done()
                             .ifPresent(done -> largestKeyedResult.accumulateAndGet(
@@ -84,7 +82,7 @@ public final class CommandSender {
     }
 
     /** The fallback has the same key, so it is safe after an attempt with an unknown outcome too. */
-    private CompletableFuture<NodeResponse> sendKeyed(ClientRequest frame) {
+    private CompletableFuture<NodeResponse> sendKeyedInBatch(ClientRequest frame) {
         if (frame.length() > MAX_KEYED_BYTES || System.nanoTime() - keyedFallbackUntilNanos.get() < 0) {
             return leader.send(frame.alone());
         }

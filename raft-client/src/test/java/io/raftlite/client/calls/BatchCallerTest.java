@@ -130,18 +130,13 @@ class BatchCallerTest {
     }
 
     @Test
-    void commands_with_keys_share_a_batch() {
-        node.on(BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
+    void commands_with_keys_join_batches_after_a_small_result() {
+        node.on(BATCH, each(ok("batched", 2, 1))).on("/submit", ok("single", 1, 1));
+        gate.countDown();
 
         try (RaftClient client = client()) {
-            List<CompletableFuture<Applied>> results = Stream.of("a", "b", "c")
-                    .map(key -> client.submit("INCR n", key))
-                    .toList();
-            gate.countDown();
-
-            assertThat(results)
-                    .extracting(result -> result.join().result())
-                    .containsExactly("alone", "second", "third");
+            assertThat(client.submit("INCR n", "a").join().result()).isEqualTo("single");
+            assertThat(client.submit("INCR n", "b").join().result()).isEqualTo("batched");
         }
     }
 
@@ -149,10 +144,14 @@ class BatchCallerTest {
     @ValueSource(booleans = {false, true})
     void a_key_falls_back_at_an_older_node_and_an_unknown_outcome_is_not_forgotten(boolean isRefused) {
         node.on(BATCH, broken(), each(problem(400, "malformed", "not-applied", false)))
-                .on("/submit", isRefused ? problem(403, "forbidden", "not-applied", false) : ok("1", 2, 1));
+                .on(
+                        "/submit",
+                        ok("0", 1, 1),
+                        isRefused ? problem(403, "forbidden", "not-applied", false) : ok("1", 2, 1));
         gate.countDown();
 
         try (RaftClient client = client()) {
+            client.submit("INCR n", "first").join();
             Object outcome = client.submit("INCR n", "key")
                     .handle((done, failure) -> done == null ? failure : done)
                     .join();
