@@ -29,7 +29,8 @@ final class LayersTest {
     /** The packages that are written against a public API alone, and all of ours that they may use. */
     private static final Map<String, List<String>> PROGRAMS = Map.of(
             "node.kv", List.of("replica", "common", "protocol"),
-            "client.recipes", List.of("client", "common"),
+            // Blocking recipes must not wait for the executor of the program. That package sends no request.
+            "client.recipes", List.of("client", "client.callbacks", "common"),
             "testing", List.of("node", "node.store", "client", "replica", "common"));
 
     /** The parts of the transport and the client that the node may use. */
