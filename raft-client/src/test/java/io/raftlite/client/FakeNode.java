@@ -210,7 +210,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Computes the response to each request for a path, on any thread. */
-    FakeNode serving(String path, Function<Received, Response> handler) {
+    public FakeNode serving(String path, Function<Received, Response> handler) {
         server.createContext(path, exchange -> {
             Received request = new Received(
                     exchange.getRequestMethod(), exchange.getRequestURI().toString(), read(exchange));

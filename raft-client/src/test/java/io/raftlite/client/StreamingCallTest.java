@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,10 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node that sends nothing in response to a backup request, and reports its work in its status. */
+@Tag("long")
 @Timeout(60)
 class StreamingCallTest {
-    /** The client polls four times in a timeout at most. */
-    private static final int POLLS_BEYOND_THE_TIMEOUT = 7;
+    /** The client polls twice a second at most. */
+    private static final int POLLS_BEYOND_THE_TIMEOUT = 13;
 
     private final CompletableFuture<HttpExchange> backup = new CompletableFuture<>();
     private final AtomicInteger polls = new AtomicInteger();
@@ -48,7 +50,7 @@ class StreamingCallTest {
         client = RaftClient.builder()
                 .endpoints(List.of(
                         URI.create("http://localhost:" + node.getAddress().getPort())))
-                .timeout(Duration.ofMillis(1500))
+                .timeout(Duration.ofSeconds(5))
                 .build();
     }
 

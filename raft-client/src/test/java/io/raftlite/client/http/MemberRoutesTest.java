@@ -1,5 +1,6 @@
 package io.raftlite.client.http;
 
+import java.util.concurrent.CountDownLatch;
 import static io.raftlite.client.FakeNode.ledBy;
 import static io.raftlite.client.FakeNode.ok;
 import static io.raftlite.client.FakeNode.problem;
@@ -97,8 +98,12 @@ class MemberRoutesTest {
 
     @Test
     void a_member_that_responds_again_is_used_when_no_node_can_forward_to_it() {
-        leader.on("/livez", FakeNode.broken(), new Response(200, "{}"));
-        balancer.on("/submit", ledBy(leader)).on(forward, problem(503, "not-forwarded", "not-applied", true));
+        CountDownLatch isBypassed = new CountDownLatch(1);
+leader.on("/livez", new Response(200, "{}")).heldBy(isBypassed);
+balancer.on("/submit", ledBy(leader)).serving(forward, request -> {
+isBypassed.countDown();
+return problem(503, "not-forwarded", "not-applied", true);
+});
 
         try (RaftClient client = client().build()) {
             assertThat(client.submit("SET x=1").join().result()).isEqualTo("direct");
