@@ -276,6 +276,16 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftNodeImpaired", alertstate="firing", cluster="c", code="apply-stalled", node="A", severity="ticket"}', value: 1}
 
+  # A refuses watches.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_condition{cluster="c", node="A", code="waiters-refused"}', values: "1x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftNodeImpaired", alertstate="firing", cluster="c", code="waiters-refused", node="A", severity="ticket"}', value: 1}
+
   # B and the standby S lag in two groups.
   - interval: 1m
     input_series:

@@ -13,8 +13,8 @@ import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.http.AccessRights;
-import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.node.http.WaitBudget;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.ApplyContext;
@@ -220,9 +220,10 @@ class WaitingTest {
     @Tag("jvm")
     void waiters_leave_connections_for_other_requests() throws Exception {
         RaftNode node = alone(new Sum());
-        ConnectionLimit connections = ConnectionLimit.ofProcess();
-        ByteBudget.Share others = closing(connections.waitSlots().open());
-        others.charge(connections.limit() / 2);
+        WaitBudget budget = WaitBudget.ofProcess();
+        while (budget.usedRatio() < 1) {
+            closing(budget.admit(""));
+        }
 
         assertThat(response(query(node, "index=1&wait=10ms")))
                 .startsWith("HTTP/1.1 503")

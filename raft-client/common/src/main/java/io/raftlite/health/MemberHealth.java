@@ -61,7 +61,8 @@ public enum MemberHealth {
                     DATA_CHECK_FAILING,
                     BACKUP_FAILING,
                     TASK_FAILING,
-                    SESSION_QUOTA -> WARNING;
+                    SESSION_QUOTA,
+                    WAITERS_REFUSED -> WARNING;
             case STEPPED_ASIDE, DRILL -> OK;
         };
     }

@@ -35,7 +35,8 @@ public enum ConditionCode {
     DATA_CHECK_FAILING,
     BACKUP_FAILING,
     TASK_FAILING,
-    SESSION_QUOTA;
+    SESSION_QUOTA,
+    WAITERS_REFUSED;
 
     /** Returns the kind with this code; empty for one of a later release. */
     public static Optional<ConditionCode> of(String code) {

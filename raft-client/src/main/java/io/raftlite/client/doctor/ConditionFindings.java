@@ -102,6 +102,10 @@ final class ConditionFindings {
                 problem(
                         node + " refuses new sessions: " + detail,
                         "let that program share one client among its requests; a session counts until it has been idle for an hour");
+            case WAITERS_REFUSED ->
+                problem(
+                        node + " refuses watches and waiters: " + detail,
+                        "give the nodes a larger heap and ulimit -n, give each service its own token, or upgrade its clients, which then share one connection among their watches");
             case TASK_FAILING ->
                 problem(
                         "a task that runs at the leader keeps failing at " + node + ": " + detail,

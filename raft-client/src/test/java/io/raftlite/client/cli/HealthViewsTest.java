@@ -61,7 +61,8 @@ class HealthViewsTest {
                     DATA_CHECK_FAILING,
                     BACKUP_FAILING,
                     TASK_FAILING,
-                    SESSION_QUOTA -> new Row("warning", 1, "why");
+                    SESSION_QUOTA,
+                    WAITERS_REFUSED -> new Row("warning", 1, "why");
             case DRILL -> new Row("ok", 1, "is a drill");
             case STEPPED_ASIDE -> new Row("ok", 1, "has given up leadership");
         };

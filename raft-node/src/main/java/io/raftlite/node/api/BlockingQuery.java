@@ -6,10 +6,10 @@ import io.raftlite.common.ConditionWait;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.LongPoll;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
+import io.raftlite.node.http.WaitBudget;
 import io.raftlite.replica.Consistency;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -33,11 +33,7 @@ final class BlockingQuery {
 
         StateWaiters waiters = gateway.node().waiters();
         String client = request.sender().rights().client();
-        ByteBudget.Share slot = ConnectionLimit.ofProcess().waitSlots().open(client);
-        if (!slot.take(1)) {
-            return CompletableFuture.completedFuture(Problem.OVERLOADED.response(
-                    "too many connections wait for a change at this node; try another node", gateway.members()));
-        }
+        WaitBudget.Slot slot = WaitBudget.ofProcess().admit(client);
         ByteBudget.Share memory;
         try {
             memory = waiters.reserve(client, request.body().remaining());

@@ -42,6 +42,7 @@ import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.host.GroupChecks;
 import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.http.WaitBudget;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
@@ -138,6 +139,7 @@ public final class MemberConditions implements GroupChecks.Group {
         add(all, BACKUP_FAILING, schedule.flatMap(BackupSchedule::failure));
         add(all, TASK_FAILING, engine.meters().taskFailures().explanation(System.nanoTime()));
         add(all, SESSION_QUOTA, sessionRefusals.recent(System.nanoTime()));
+        add(all, ConditionCode.WAITERS_REFUSED, WaitBudget.ofProcess().recentRefusal(System.nanoTime()));
         return all;
     }
 

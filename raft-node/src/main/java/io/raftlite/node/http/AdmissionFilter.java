@@ -21,7 +21,7 @@ public final class AdmissionFilter implements HttpHandler {
 
     private static final AttachmentKey<AtomicInteger> STREAMS = AttachmentKey.create(AtomicInteger.class);
 
-    private static final int MAX_IN_FLIGHT = 16_384;
+    static final int MAX_IN_FLIGHT = 16_384;
 
     /** Longer than a busy client takes from a response to its next request. */
     private static final long QUIET_NANOS = 50_000_000;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,6 +47,9 @@ public final class ApiDispatcher implements HttpHandler {
     private static final HttpString LAST_EVENT_ID = new HttpString(ServerSentEventStream.LAST_EVENT_ID);
 
     private static final Pattern COMPRESSED = Pattern.compile("(?i)(x-)?(gzip|compress)|deflate|br|zstd|.*,.*");
+
+    /** Their streams outlive their handlers. The handlers of other routes ask the {@link WaitBudget} once they have to wait. */
+    private static final Set<String> WATCH_PATHS = Set.of(ApiRoute.WATCH.path());
 
     private final List<Route> routes;
 
@@ -132,6 +136,9 @@ public final class ApiDispatcher implements HttpHandler {
                     Problem.OVERLOADED,
                     "'" + client + "' has " + clients.limit()
                             + " requests open at this node, which is the limit for one name");
+        }
+        if (WATCH_PATHS.contains(route.path())) {
+            Exchanges.whenComplete(exchange, WaitBudget.ofProcess().admit(client)::close);
         }
     }
 

@@ -86,8 +86,14 @@ public final class BatchConnection {
         // A stream counts as a request, so that one client cannot take all connections.
         PerClientLimit clients = ConnectionLimit.ofProcess().requests();
         clients.open(client);
+        WaitBudget.Slot slot = WaitBudget.ofProcess()
+                .addStream(
+                        client,
+                        responses,
+                        () -> Exchanges.tryExecute(connection.getIoThread(), () -> IoUtils.safeClose(connection)));
         opening.getConnection().addCloseListener(closed -> {
             clients.close(client);
+            slot.close();
             check.remove();
             memory.close();
             responses.close();
@@ -125,6 +131,7 @@ public final class BatchConnection {
                         .known()
                         .filter(rights ->
                                 !ConnectionLimit.ofProcess().requests().isFull(rights.client()))
+                        .filter(rights -> WaitBudget.ofProcess().fitsStream(rights.client()))
                         .isPresent();
     }
 

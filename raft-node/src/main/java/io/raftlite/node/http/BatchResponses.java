@@ -5,6 +5,7 @@ import io.raftlite.protocol.StreamFrames;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 import org.xnio.conduits.ConduitStreamSinkChannel;
@@ -30,11 +31,11 @@ final class BatchResponses implements IdleConnectionCloser.Upgraded {
     private ByteBuffer out = ByteBuffer.allocate(KEPT_BYTES);
 
     private int start;
-    private int inFlight;
+    private final AtomicInteger inFlight = new AtomicInteger();
     private volatile long sentNanos = System.nanoTime();
 
     /** Whether the I/O thread will call {@link #write}. */
-    private boolean isScheduled;
+    private volatile boolean isScheduled;
 
     private boolean isBlocked;
     private boolean isClosed;
@@ -55,13 +56,13 @@ final class BatchResponses implements IdleConnectionCloser.Upgraded {
     }
 
     /** Counts a request, for which {@link #send} will be called. */
-    synchronized void expect() {
-        inFlight++;
+    void expect() {
+        inFlight.incrementAndGet();
     }
 
     synchronized void send(int number, ApiResponse response, String incarnation) {
-        inFlight--;
         sentNanos = System.nanoTime();
+        int others = inFlight.decrementAndGet();
         if (isClosed) {
             return;
         }
@@ -71,7 +72,7 @@ final class BatchResponses implements IdleConnectionCloser.Upgraded {
         }
         isScheduled = true;
         // No other response can share this write, so it need not wake the I/O thread. TLS allows only that thread.
-        if (inFlight == 0 && !(connection instanceof SslConnection) && tryWriteAll()) {
+        if (others == 0 && !(connection instanceof SslConnection) && tryWriteAll()) {
             isScheduled = false;
             return;
         }
@@ -150,9 +151,10 @@ final class BatchResponses implements IdleConnectionCloser.Upgraded {
         }
     }
 
+    /** Takes no lock: the {@link WaitBudget} asks under its own, which a failed write needs. */
     @Override
-    public synchronized boolean isIdle() {
-        return inFlight == 0 && !isScheduled;
+    public boolean isIdle() {
+        return inFlight.get() == 0 && !isScheduled;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.raftlite.node.http;
 
-import io.raftlite.http.ByteBudget;
 import io.raftlite.node.memory.MemoryPlan;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -39,7 +38,6 @@ public final class ConnectionLimit {
 
     private static final int MAX_CONNECTIONS = 100_000;
 
-    /** Half of the watches that a node serves, which are requests too. */
     private static final int MAX_REQUESTS_PER_CLIENT = 5_000;
 
     private static final int ORDINARY_HEAD_BYTES = 1 << 10;
@@ -56,7 +54,7 @@ public final class ConnectionLimit {
     private final Map<String, Integer> addresses = new ConcurrentHashMap<>();
     private final AtomicBoolean isReported = new AtomicBoolean();
     private final PerClientLimit requests;
-    private volatile ByteBudget waitSlots;
+    private final WaitBudget waits = new WaitBudget(this);
 
     private final long heapBytes;
     private volatile long connectionBytes = MemoryPlan.CONNECTION_BYTES;
@@ -72,7 +70,6 @@ public final class ConnectionLimit {
         this.heapBytes = heapBytes;
         this.limit = limit;
         this.requests = new PerClientLimit(perClient(limit));
-        this.waitSlots = new ByteBudget(perClient(limit));
     }
 
     private static int perClient(int limit) {
@@ -92,7 +89,6 @@ public final class ConnectionLimit {
         connectionBytes = MemoryPlan.TLS_CONNECTION_BYTES;
         limit = (int) Math.min(limit, heapBytes / connectionBytes);
         requests.setLimit(perClient(limit));
-        waitSlots = new ByteBudget(perClient(limit));
     }
 
     private static int openFiles() {
@@ -109,25 +105,31 @@ public final class ConnectionLimit {
     }
 
     /** Returns how many requests each client has open; it must leave connections for others. */
-    PerClientLimit requests() {
+    public PerClientLimit requests() {
         return requests;
     }
 
-    /**
-     * Returns the budget that counts blocking queries. They get half of the connections, and half of the requests of a client, so
-     * that the commands which they wait for are still accepted.
-     */
-    public ByteBudget waitSlots() {
-        return waitSlots;
+    WaitBudget waits() {
+        return waits;
     }
 
-    /** Returns whether the next client would be refused. */
-    public boolean areFull() {
-        return !fits(open.get() + 1);
+    long connectionBytes() {
+        return connectionBytes;
+    }
+
+    /** Returns whether the open requests take more than so much of the memory that {@link #counting} allows them. */
+    boolean requestsExceed(int percent) {
+        return requestBytes.get() > heapBytes / 2 * percent / 100;
+    }
+
+    /** Returns whether idle connections must yield. That begins before the limit, because a closed one counts for a moment longer. */
+    boolean areNearlyFull() {
+        return !fits(open.get() + 1 + limit / 50);
     }
 
     private boolean fits(int count) {
-        return count <= limit && count * connectionBytes + requestBytes.get() <= heapBytes + SPARE_BYTES;
+        return count <= limit
+                && count * connectionBytes + requestBytes.get() + waits.watchBytes() <= heapBytes + SPARE_BYTES;
     }
 
     /**

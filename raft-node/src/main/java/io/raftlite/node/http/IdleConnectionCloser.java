@@ -11,7 +11,6 @@ import io.undertow.util.AttachmentKey;
 import io.undertow.util.StatusCodes;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +23,7 @@ import org.xnio.XnioExecutor;
 
 /**
  * Closes idle connections, so that they do not lock out other clients: those without a first request in time, and if
- * there are too many, the one that was idle the longest. Those of members stay, and are not counted.
+ * there are too many, those that were idle the longest. Those of members stay, and are not counted.
  *
  * <p>Undertow's timeout between requests ends with an upgrade, so this class also closes silent streams of batches.
  */
@@ -123,7 +122,7 @@ final class IdleConnectionCloser {
                 TrackedConnection newcomer = new TrackedConnection(from, connection);
                 connections.put(from, newcomer);
                 // Other nodes in this process share the connection limit.
-                if (connections.size() > limit || ConnectionLimit.ofProcess().areFull()) {
+                if (connections.size() > limit || ConnectionLimit.ofProcess().areNearlyFull()) {
                     evictIdleFor(newcomer);
                 }
             }
@@ -135,8 +134,11 @@ final class IdleConnectionCloser {
         // The newcomer may be a member, which must get in while all clients are busy.
         connections.values().stream()
                 .filter(tracked -> tracked != newcomer && tracked.isIdle())
-                .min(Comparator.comparingLong(TrackedConnection::idleSinceNanos))
-                .ifPresent(TrackedConnection::close);
+                .map(tracked -> Map.entry(tracked.idleSinceNanos(), tracked))
+                .sorted(Map.Entry.comparingByKey())
+                // This search reads all connections, so it must serve several newcomers.
+                .limit(Math.max(1, limit / 100))
+                .forEach(oldest -> oldest.getValue().close());
     }
 
     /** Returns a handler that records which connections are in use, before {@code next} handles the request. */

@@ -250,12 +250,19 @@ public final class RequestForwarder implements AutoCloseable {
         // This throws if the client has left, so nothing may be reserved before.
         ForwardedRequest request = new ForwardedRequest(exchange, hops, certificate.apply(exchange));
         String sender = Requester.of(exchange).rights().client();
+        boolean waits = ForwardedRequest.waits(targets.get(0).url);
+        if (waits) {
+            try {
+                Exchanges.whenComplete(exchange, WaitBudget.ofProcess().admit(sender)::close);
+            } catch (ProblemException full) {
+                request.refuse(Problem.ofInvalid(full, entry.context));
+                return;
+            }
+        }
         ByteBudget.Share slot = slots.open(sender);
         ByteBudget.Share memory = entry.memory.open(sender);
         ByteBudget.Share waitSlot = waitSlots.open(sender);
-        if ((ForwardedRequest.waits(targets.get(0).url) && !waitSlot.take(1))
-                || !slot.take(1)
-                || !memory.take(REQUEST_BYTES)) {
+        if ((waits && !waitSlot.take(1)) || !slot.take(1) || !memory.take(REQUEST_BYTES)) {
             waitSlot.close();
             slot.close();
             request.refuse(Problem.OVERLOADED.response(

@@ -84,6 +84,12 @@ enum Metric {
     OPEN_REQUESTS("raft_http_open_requests", "Requests of clients that are in flight."),
     CONNECTIONS("raft_http_connections", "Open connections of clients, of all nodes and groups in the process."),
     CONNECTIONS_LIMIT("raft_http_connections_limit", "Connections of clients beyond which the node refuses more."),
+    WAIT_BUDGET(
+            "raft_wait_budget_used_ratio",
+            "Used part of the budget for watches, waiters and batch streams of the process."),
+    WAITERS_REFUSED(
+            "raft_waiters_refused_total",
+            "Watches and waiters that did not fit into that budget, or into the share of their token."),
     QUEUE_LENGTH("raft_queue_length", "Messages of peers and requests that wait for the protocol's thread.", "queue"),
     QUEUE_LIMIT("raft_queue_limit", "Length at which a queue drops messages or refuses requests.", "queue"),
     SESSIONS("raft_sessions", "Sessions of clients that are remembered."),

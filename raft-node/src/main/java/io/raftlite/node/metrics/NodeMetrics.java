@@ -16,6 +16,7 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.CompressedBody;
 import io.raftlite.node.http.CompressedBody.Part;
 import io.raftlite.node.http.ConnectionLimit;
+import io.raftlite.node.http.WaitBudget;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.StatusResponse;
 import java.lang.management.GarbageCollectorMXBean;
@@ -196,6 +197,8 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
         scrape.add(Metric.OPEN_REQUESTS, resources.openRequests());
         scrape.add(Metric.CONNECTIONS, ConnectionLimit.ofProcess().open());
         scrape.add(Metric.CONNECTIONS_LIMIT, ConnectionLimit.ofProcess().limit());
+        scrape.add(Metric.WAIT_BUDGET, WaitBudget.ofProcess().usedRatio());
+        scrape.add(Metric.WAITERS_REFUSED, WaitBudget.ofProcess().refusals());
         resources.queues().forEach(queue -> {
             scrape.add(Metric.QUEUE_LENGTH, queue.length(), queue.name());
             scrape.add(Metric.QUEUE_LIMIT, queue.limit(), queue.name());

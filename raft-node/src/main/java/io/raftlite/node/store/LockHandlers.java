@@ -11,8 +11,10 @@ import io.raftlite.node.http.LongPoll;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
+import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.node.http.WaitBudget;
 import io.raftlite.node.kv.Command;
 import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
@@ -209,7 +211,19 @@ final class LockHandlers {
         if (reply.version() == 0 || leftNanos <= 0) {
             return completedFuture(response(waiter, reply.version()));
         }
+        WaitBudget.Slot slot;
+        try {
+            slot = WaitBudget.ofProcess().admit(request.sender().rights().client());
+        } catch (ProblemException full) {
+            // A request that has appended the waiter must return its token. A poll is refused, so that its client
+            // pauses.
+            return completedFuture(
+                    request.method().equalsIgnoreCase("GET")
+                            ? Problem.ofInvalid(full, gateway.members())
+                            : response(waiter, reply.version()));
+        }
         CompletableFuture<Void> gone = watches.whenDeleted(reply.text(), applied.index());
+        var unused = gone.whenComplete((index, canceled) -> slot.close());
         return LongPoll.of(
                 request,
                 gateway.members(),

@@ -5,12 +5,11 @@ import io.raftlite.node.memory.MemoryPlan.Part;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the watchers of all stores of a node, and limits the messages that wait for them. Thread-safe. */
+/** Limits the messages that wait for the watchers of all stores of a node. Thread-safe. */
 final class WatchBudget {
     private final long limitBytes;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicInteger watchedStores = new AtomicInteger();
-    private final AtomicInteger watchers = new AtomicInteger();
 
     WatchBudget(long limitBytes) {
         this.limitBytes = limitBytes;
@@ -18,10 +17,6 @@ final class WatchBudget {
 
     static WatchBudget ofHeap() {
         return new WatchBudget(MemoryPlan.ofProcess().bytes(Part.WATCHES));
-    }
-
-    AtomicInteger watchers() {
-        return watchers;
     }
 
     /** One store's part of the budget. Not thread-safe. */

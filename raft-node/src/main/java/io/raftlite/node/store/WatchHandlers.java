@@ -35,10 +35,6 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  */
 final class WatchHandlers {
-    /** Below the node's limit of open requests, so that other requests still get through. */
-    private static final int MAX_WATCHERS = 10_000;
-    /** The limit of watchers for all stores of a node. Higher than that of one store, which so cannot use it up. */
-    static final int MAX_PER_NODE = 15_000;
 
     /** A long poll returns further pages of the history only while its keys and values are shorter than this. */
     private static final int POLL_CHARS = 64 << 10;
@@ -94,10 +90,7 @@ final class WatchHandlers {
         if (gateway.node().isStopping()) {
             return completedFuture(Problem.NODE_STOPPING.response("this node is stopping", members));
         }
-        if (watches.count() >= MAX_WATCHERS || watches.countOfNode() >= MAX_PER_NODE) {
-            return completedFuture(Problem.OVERLOADED.response(
-                    watches.countOfNode() + " clients watch keys at this node already; try another one", members));
-        }
+
         // Compare with the history, not the status: after a start, that counts a snapshot that is still being read.
         if (from.isPresent() && from.get() <= history.lastIndex()) {
             // This read needs no leader, but an outdated copy fails it.

@@ -57,7 +57,7 @@ final class Watches implements ChangeHistory.Listener {
     private final AtomicInteger writing = new AtomicInteger();
 
     private final AtomicInteger watchers = new AtomicInteger();
-    private final AtomicInteger allWatchers;
+
     /** All changes up to this index were sent to the live watchers. */
     private long publishedIndex;
 
@@ -88,14 +88,9 @@ final class Watches implements ChangeHistory.Listener {
         this.budget = budget.new Share();
         this.progressMillis = progressMillis;
         this.thread = new SerialExecutor(node.background());
-        this.allWatchers = budget.watchers();
+
         history.follow(this);
         node.onceServed(this::close);
-    }
-
-    /** Returns how many clients watch any store of this node. */
-    int countOfNode() {
-        return allWatchers.get();
     }
 
     /** Returns how many clients watch. */
@@ -247,7 +242,6 @@ final class Watches implements ChangeHistory.Listener {
 
     private void addToCount(int delta) {
         watchers.addAndGet(delta);
-        allWatchers.addAndGet(delta);
     }
 
     private CompletableFuture<Void> await(WatchScope scope, WatchTopic.Waiter waiter) {

@@ -157,25 +157,6 @@ class WatchesTest {
     }
 
     @Test
-    void the_stores_of_a_node_count_their_watchers_together() throws Exception {
-        WatchBudget shared = new WatchBudget(100_000);
-        Watches one = new Watches(node.node(), node.machine().history(), this::read, shared, 3_000);
-        Watches other = new Watches(node.node(), node.machine().history(), this::read, shared, 3_000);
-        Undertow server = serve(one, "a");
-        try (Socket client = request(server)) {
-            BufferedReader response =
-                    new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII));
-            assertThat(response.lines().anyMatch(line -> line.startsWith("id: ")))
-                    .isTrue();
-
-            assertThat(other.count()).isZero();
-            assertThat(other.countOfNode()).isOne();
-        } finally {
-            server.stop();
-        }
-    }
-
-    @Test
     void clients_that_do_not_read_are_disconnected_when_too_much_waits_for_them() throws Exception {
         Undertow server = serve(watches, "a");
         String value = "x".repeat(500_000);
