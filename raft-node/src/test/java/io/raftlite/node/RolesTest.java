@@ -68,6 +68,7 @@ class RolesTest {
               GET G/ G/openapi.json G/metrics G/api/v1/status G/api/v1/cluster G/api/v1/events G/api/v1/members
               GET /groups/sums/api/v1/machine/version /groups/orders/api/v1/rights
               POST /groups/orders/submit /groups/orders/api/v1/submit-batch /groups/orders/api/v1/txn
+              POST /groups/orders/api/v1/subscriptions /groups/orders/api/v1/subscriptions/{subscription}
             read write tenant admin
               GET G/api/v1/digest /groups/orders/api/v1/kv /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/watch
               GET /groups/orders/api/v1/export

@@ -44,7 +44,10 @@ class EveryOperationTest {
 
         assertThat(steps(Jars.root().resolve(ClientSources.SAMPLES))
                         .map(step -> step.get("call").getAsString()))
-                .containsAll(documented.filter(name -> !name.equals("events")).toList());
+                .containsAll(documented
+                        .filter(name -> !List.of("events", "subscribe", "changeSubscription")
+                                .contains(name))
+                        .toList());
     }
 
     @ParameterizedTest

@@ -17,6 +17,9 @@ public enum ApiRoute {
     COMPARE_AND_SET("/api/v1/compare-and-set", List.of("success"), Trait.OF_GROUP, Trait.STORE_COMMAND),
     TRANSACTION("/api/v1/txn", List.of("success"), Trait.OF_GROUP),
     WATCH("/api/v1/watch", List.of(), Trait.OF_GROUP, Trait.WAITS),
+    /** One stream for many watches. */
+    SUBSCRIPTIONS("/api/v1/subscriptions", List.of(), Trait.OF_GROUP, Trait.WAITS),
+    SUBSCRIPTION("/api/v1/subscriptions/{subscription}", List.of("index"), Trait.OF_GROUP),
     EXPORT("/api/v1/export", List.of(), Trait.OF_GROUP),
     LEASES("/api/v1/leases", List.of("index"), Trait.OF_GROUP),
     RENEW_LEASES("/api/v1/leases/renew", List.of("renewed"), Trait.OF_GROUP),

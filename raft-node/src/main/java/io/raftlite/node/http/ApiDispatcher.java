@@ -49,7 +49,7 @@ public final class ApiDispatcher implements HttpHandler {
     private static final Pattern COMPRESSED = Pattern.compile("(?i)(x-)?(gzip|compress)|deflate|br|zstd|.*,.*");
 
     /** Their streams outlive their handlers. The handlers of other routes ask the {@link WaitBudget} once they have to wait. */
-    private static final Set<String> WATCH_PATHS = Set.of(ApiRoute.WATCH.path());
+    private static final Set<String> WATCH_PATHS = Set.of(ApiRoute.WATCH.path(), ApiRoute.SUBSCRIPTIONS.path());
 
     private final List<Route> routes;
 

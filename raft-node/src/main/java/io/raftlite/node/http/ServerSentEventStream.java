@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +39,15 @@ public final class ServerSentEventStream {
     private final HttpServerExchange exchange;
     private final StreamSinkChannel channel;
     private final long begunNanos = System.nanoTime();
+    /** The waiting messages, which other streams may share. */
     private final Deque<ByteBuffer> waiting = new ArrayDeque<>();
+
+    /** How much of the first message is written. */
+    private int writtenBytes;
+
+    /** The largest message since the queue was empty. */
+    private int largestBytes;
+
     private int waitingBytes;
     private boolean isLast;
     private volatile boolean isOver;
@@ -63,8 +74,10 @@ public final class ServerSentEventStream {
             return;
         }
         try {
-            exchange.getIoThread()
-                    .executeAfter(() -> checkPermissions(reader), PERMISSION_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            // All streams check at the same moments, so that their thread wakes once for them.
+            long millis = PERMISSION_CHECK_MILLIS
+                    - Math.floorMod(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), (long) PERMISSION_CHECK_MILLIS);
+            exchange.getIoThread().executeAfter(() -> checkPermissions(reader), millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException serverStopped) {
             close();
         }
@@ -98,7 +111,18 @@ public final class ServerSentEventStream {
         return waitingBytes;
     }
 
-    /** Runs a task once, on any thread, as soon as no message waits. */
+    /** Returns the memory of the messages that wait for some streams. A message that they share counts once. */
+    public static long heldBytes(Collection<ServerSentEventStream> streams) {
+        Set<ByteBuffer> messages = Collections.newSetFromMap(new IdentityHashMap<>());
+        streams.forEach(stream -> stream.addWaitingTo(messages));
+        return messages.stream().mapToLong(ByteBuffer::remaining).sum();
+    }
+
+    private synchronized void addWaitingTo(Set<ByteBuffer> messages) {
+        messages.addAll(waiting);
+    }
+
+    /** Runs a task once, on any thread, as soon as no message waits. It replaces an earlier task. */
     public void whenWritten(Runnable task) {
         synchronized (this) {
             if (!waiting.isEmpty() || isOver) {
@@ -119,10 +143,16 @@ public final class ServerSentEventStream {
      * it at once.
      */
     public static CompletableFuture<Void> send(Collection<ServerSentEventStream> streams, ByteBuffer message) {
+        streams.forEach(stream -> stream.queue(message));
+        return flush(streams);
+    }
+
+    /** Writes what was {@linkplain #queue queued}; the result is like that of {@link #send(Collection, ByteBuffer)}. */
+    public static CompletableFuture<Void> flush(Collection<ServerSentEventStream> streams) {
         // One task for all connections of a thread: waking the thread for each would cost more than the writing.
-        Map<XnioIoThread, List<ServerSentEventStream>> added = streams.stream()
-                .filter(stream -> stream.add(message))
-                .collect(groupingBy(stream -> stream.exchange.getIoThread()));
+        Map<XnioIoThread, List<ServerSentEventStream>> added =
+                streams.stream().collect(groupingBy(stream -> stream.exchange.getIoThread()));
+
         return CompletableFuture.allOf(added.entrySet().stream()
                 .map(batch -> write(batch.getKey(), batch.getValue()))
                 .toArray(CompletableFuture[]::new));
@@ -138,25 +168,26 @@ public final class ServerSentEventStream {
     }
 
     public void send(ByteBuffer message) {
-        if (add(message)) {
-            writeSoon();
-        }
+        queue(message);
+        writeSoon();
     }
 
-    /** Queues a message. One message may exceed the limit; otherwise its readers would reconnect forever and never get it. */
-    private boolean add(ByteBuffer message) {
+    /** Queues the parts of a message. One message may exceed the limit; otherwise its readers would reconnect forever and never get it. */
+    public void queue(ByteBuffer... parts) {
         synchronized (this) {
             if (isOver || isLast) {
-                return false;
+                return;
             }
-            if (waitingBytes <= MAX_WAITING_BYTES) {
-                waitingBytes += message.remaining();
-                waiting.add(message.duplicate());
-                return true;
+            if (waitingBytes - largestBytes <= MAX_WAITING_BYTES) {
+                for (ByteBuffer part : parts) {
+                    waitingBytes += part.remaining();
+                    largestBytes = Math.max(largestBytes, part.remaining());
+                    waiting.add(part);
+                }
+                return;
             }
         }
         close();
-        return false;
     }
 
     /** Ends the response after the messages that wait. */
@@ -215,8 +246,9 @@ public final class ServerSentEventStream {
     /** Returns whether nothing waits any more. */
     private boolean writeWaiting() throws IOException {
         while (!waiting.isEmpty()) {
-            ByteBuffer next = waiting.element();
+            ByteBuffer next = waiting.element().slice().position(writtenBytes);
             int written = channel.write(next);
+            writtenBytes += written;
             waitingBytes -= written;
             if (written == 0) {
                 channel.resumeWrites();
@@ -224,8 +256,10 @@ public final class ServerSentEventStream {
             }
             if (!next.hasRemaining()) {
                 waiting.remove();
+                writtenBytes = 0;
             }
         }
+        largestBytes = 0;
         if (channel.flush()) {
             channel.suspendWrites();
         } else {

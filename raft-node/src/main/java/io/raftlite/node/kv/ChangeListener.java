@@ -35,10 +35,13 @@ public interface ChangeListener {
         return StandardCharsets.UTF_8.decode(command.slice(start, end - start)).toString();
     }
 
-    /** Returns false once the listener has given up on the current command, whose other changes may then be skipped. */
+    /** Returns false once the listener has given up on the current command, whose other changes may then be {@link #skipped}. */
     default boolean wantsMore() {
         return true;
     }
+
+    /** A command may have changed further keys with this prefix, which are not reported. */
+    default void skipped(String prefix) {}
 
     /** The whole store was replaced by another one, which has all changes up to {@code index}. */
     default void replaced(long index) {}

@@ -190,6 +190,9 @@ final class Keyspace {
                 changes.changed(index, PackedItem.key(item), null);
             }
         }
+        if (count > 0 && !changes.wantsMore()) {
+            changes.skipped(prefix);
+        }
         return count;
     }
 
@@ -288,6 +291,7 @@ final class Keyspace {
                 return;
             }
         }
+        changes.skipped("");
     }
 
     /** The keys and leases at one moment, until they are closed. */

@@ -4,6 +4,8 @@ import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * thread may read meanwhile. The {@link HistoryBudget} of the node decides which pages are evicted.
  *
  * <p>All changes of a command have one index, and so are one event for clients. A command that changes too much for that
- * ends the history, as when very many keys expire together: clients then read the keys again, page by page.
+ * leaves a {@link HistoryGap}, as when very many keys expire together: the clients of those keys then read them again, page by page.
  *
  * <pre>
  *   page (after 0)             page (after 4)             page (after 9)
@@ -35,7 +37,7 @@ final class ChangeHistory implements ChangeListener {
          */
         void applied(long index, boolean isOnNewPage);
 
-        /** The history was cleared, because the store was replaced or a command changed too much. */
+        /** Changes are missing, because the store was replaced or a command changed too much. */
         void replaced();
     }
 
@@ -83,6 +85,10 @@ final class ChangeHistory implements ChangeListener {
      */
     private static final int MAX_COMMAND_BYTES = 4 << 20;
 
+    /** The changes of a larger command are collected beside the pages: if they turn out to be too many, they have evicted nothing. */
+    private static final int MAX_DIRECT_BYTES = 64 << 10;
+
+    private static final int MAX_GAPS = 8;
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int NONE = -1;
 
@@ -91,8 +97,16 @@ final class ChangeHistory implements ChangeListener {
     private int start = NONE;
 
     private boolean isOnNewPage;
-    /** Whether the command that is being applied has changed too much. */
-    private boolean isTooLarge;
+    /** The changes of the command that is being applied, if they are on no page yet. */
+    private @Nullable ByteBuffer staged;
+
+    /** Set if the command that is being applied has changed too much. */
+    private @Nullable HistoryGap openGap;
+
+    private volatile List<HistoryGap> gaps = List.of();
+
+    /** The index of the last gap whose prefixes were dropped. */
+    private volatile long droppedGapIndex;
 
     private long heldBytes;
     private long lastChange;
@@ -129,7 +143,8 @@ final class ChangeHistory implements ChangeListener {
         byte[] name = key.getBytes(StandardCharsets.UTF_8);
         byte[] text = value == null ? null : value.bytes();
         int length = 2 * Integer.BYTES + name.length + (text == null ? 0 : text.length);
-        if (isTooLargeWith(length)) {
+        if (isTooLargeWith(index, length)) {
+            skipped(key);
             return;
         }
         ByteBuffer bytes = reserve(index, length);
@@ -141,19 +156,41 @@ final class ChangeHistory implements ChangeListener {
         }
     }
 
-    private boolean isTooLargeWith(int more) {
-        isTooLarge |= start != NONE && last.bytes.position() - start + more > MAX_COMMAND_BYTES;
-        return isTooLarge;
+    private boolean isTooLargeWith(long index, int more) {
+        if (start != NONE && target().position() - start + more > MAX_COMMAND_BYTES) {
+            openGap = new HistoryGap(index);
+            report(takeChanges().position(HEAD_BYTES), index, key -> true, (at, key, value) -> skipped(key));
+        }
+        return openGap != null;
+    }
+
+    private ByteBuffer target() {
+        return staged == null ? last.bytes : staged;
+    }
+
+    /** Removes the changes of this command from where they were written, and returns them with their head. */
+    private ByteBuffer takeChanges() {
+        ByteBuffer bytes = target();
+        ByteBuffer changes = bytes.slice(start, bytes.position() - start);
+        bytes.position(start);
+        start = NONE;
+        staged = null;
+        return changes;
     }
 
     @Override
     public boolean wantsMore() {
-        return !isTooLarge;
+        return openGap == null;
     }
 
-    /** Returns the buffer of the last page, with free space for another change of this command. */
+    @Override
+    public void skipped(String prefix) {
+        Objects.requireNonNull(openGap).add(prefix);
+    }
+
+    /** Returns a buffer with free space for another change of this command. */
     private ByteBuffer reserve(long index, int length) {
-        ByteBuffer bytes = last.bytes;
+        ByteBuffer bytes = target();
         if (start != NONE && bytes.remaining() >= length) {
             return bytes;
         }
@@ -162,18 +199,21 @@ final class ChangeHistory implements ChangeListener {
             return bytes.putLong(index).putInt(0);
         }
         // The changes of one command are on one page, so the earlier ones move, too.
-        ByteBuffer earlier = start == NONE
-                ? ByteBuffer.allocate(HEAD_BYTES).putLong(0, index)
-                : bytes.duplicate().limit(bytes.position()).position(start).slice();
-        startPage(earlier.clear(), length);
+        ByteBuffer earlier = start == NONE ? ByteBuffer.allocate(HEAD_BYTES).putLong(0, index) : takeChanges();
+        int capacity = 2 * earlier.capacity() + length;
         start = 0;
-        isOnNewPage = true;
-        return last.bytes;
+        if (earlier.capacity() > HEAD_BYTES && capacity > MAX_DIRECT_BYTES) {
+            staged = ByteBuffer.allocate(Math.min(capacity, MAX_COMMAND_BYTES)).put(earlier);
+        } else {
+            startPage(earlier, capacity);
+        }
+        return target();
     }
 
     @Override
     public void replaced(long index) {
         start = NONE;
+        staged = null;
         Page only = new Page(index, budget.nextPage(), ByteBuffer.allocate(0));
         lastChange = index;
         synchronized (budget) {
@@ -182,6 +222,10 @@ final class ChangeHistory implements ChangeListener {
             first = only;
             last = only;
         }
+        publishMissing(index);
+    }
+
+    private void publishMissing(long index) {
         lastIndex = index;
         Listener notified = listener;
         if (notified != null) {
@@ -193,7 +237,8 @@ final class ChangeHistory implements ChangeListener {
     @Override
     public void set(long index, ByteBuffer command, int keyAt, int equalsAt) {
         int length = 2 * Integer.BYTES + command.limit() - keyAt;
-        if (isTooLargeWith(length)) {
+        if (isTooLargeWith(index, length)) {
+            ChangeListener.super.set(index, command, keyAt, equalsAt);
             return;
         }
         ByteBuffer bytes = reserve(index, length);
@@ -210,10 +255,16 @@ final class ChangeHistory implements ChangeListener {
 
     /** Makes the changes of a command readable, all at once; called after every command. */
     void applied(long index) {
-        if (isTooLarge) {
-            isTooLarge = false;
-            replaced(index);
+        if (openGap != null) {
+            addGap(openGap);
+            openGap = null;
+            publishMissing(index);
             return;
+        }
+        if (staged != null) {
+            ByteBuffer changes = takeChanges();
+            startPage(changes, changes.capacity() + budget.pageBytes());
+            start = 0;
         }
         if (start == NONE) {
             lastIndex = index;
@@ -234,11 +285,22 @@ final class ChangeHistory implements ChangeListener {
         isOnNewPage = false;
     }
 
-    /** Begins a page with the earlier changes of this command, and space for {@code length} more bytes. */
-    private void startPage(ByteBuffer earlier, int length) {
+    private void addGap(HistoryGap gap) {
+        List<HistoryGap> kept = new ArrayList<>(gaps);
+        kept.removeIf(old -> old.index() <= first.after);
+        if (kept.size() == MAX_GAPS) {
+            droppedGapIndex = kept.remove(0).index();
+        }
+        kept.add(gap);
+        gaps = List.copyOf(kept);
+    }
+
+    /** Begins a page with the earlier changes of this command. */
+    private void startPage(ByteBuffer earlier, int minBytes) {
+        isOnNewPage = true;
         // The copy is made under the lock: once the page with the earlier changes is sealed, any store may reuse it.
         synchronized (budget) {
-            int capacity = Math.max(budget.pageBytes(), 2 * earlier.capacity() + length);
+            int capacity = Math.max(budget.pageBytes(), minBytes);
             Page page = new Page(
                     lastChange,
                     budget.nextPage(),
@@ -286,12 +348,27 @@ final class ChangeHistory implements ChangeListener {
 
     /** Returns the first index after which all changes are known. */
     long oldest() {
-        return first.after;
+        return oldest(new WatchScope("", true));
+    }
+
+    /** Returns the first index after which all changes of some keys are known. */
+    long oldest(WatchScope scope) {
+        long oldest = 0;
+        for (HistoryGap gap : gaps) {
+            oldest = gap.mayConcern(scope) ? gap.index() : oldest;
+        }
+        // Read after the gaps: a gap is removed only when one of these covers it.
+        return Math.max(oldest, Math.max(first.after, droppedGapIndex));
+    }
+
+    /** Like the other method, but also returns {@link #FORGOTTEN} if a gap concerns these keys. */
+    long read(long after, long last, WatchScope scope, ChangeListener to) {
+        return after < last && after < oldest(scope) ? FORGOTTEN : read(after, last, scope::covers, to);
     }
 
     /**
      * Reports what has changed after one index and up to another, in the order of the log; stops at the end of a page,
-     * so that no call takes long.
+     * so that no call takes long. The caller must check for gaps.
      *
      * @param last at most {@link #lastIndex}
      * @param wanted chooses the keys

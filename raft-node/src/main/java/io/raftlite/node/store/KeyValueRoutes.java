@@ -36,13 +36,15 @@ final class KeyValueRoutes {
         StoreWrites writes = new StoreWrites(gateway, machine);
         Watches watches = new Watches(node, machine.history(), machine.budgets().watches());
         machine.countWatchers(watches::count);
+        WatchHandlers single = new WatchHandlers(gateway, machine.history(), watches);
         return Stream.of(
                         List.of(new Route(Permission.READ, "GET", ApiRoute.INDEX.path(), KeyValueRoutes::index)),
                         List.of(new Route(Permission.READ, "GET", ApiRoute.RIGHTS.path(), KeyValueRoutes::rights)),
                         new StoreHandlers(gateway, writes, machine::countRead).routes(),
                         new ListingHandlers(gateway, machine.views()).routes(),
                         new RestoreHandlers(gateway, machine).routes(),
-                        new WatchHandlers(gateway, machine.history(), watches).routes(),
+                        single.routes(),
+                        new SubscriptionHandlers(gateway, single, watches).routes(),
                         new TransactionHandlers(writes).routes(),
                         new LeaseHandlers(gateway, writes, machine.budgets()).routes(),
                         new LockHandlers(gateway, writes, watches).routes())

@@ -3,7 +3,6 @@ package io.raftlite.node.store;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.common.Durations;
-import io.raftlite.common.Timer;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
@@ -222,17 +221,10 @@ final class LockHandlers {
                             ? Problem.ofInvalid(full, gateway.members())
                             : response(waiter, reply.version()));
         }
-        CompletableFuture<Void> gone = watches.whenDeleted(reply.text(), applied.index());
+        CompletableFuture<Long> gone = watches.whenDeleted(reply.text(), applied.index(), Duration.ofNanos(leftNanos));
         var unused = gone.whenComplete((index, canceled) -> slot.close());
         return LongPoll.of(
-                request,
-                gateway.members(),
-                Timer.OF_NODES.completeAfter(
-                        Duration.ofNanos(leftNanos),
-                        gone,
-                        () -> null,
-                        gateway.node().background()),
-                () -> poll(request, waiter, Consistency.STALE, 0, deadline));
+                request, gateway.members(), gone, () -> poll(request, waiter, Consistency.STALE, 0, deadline));
     }
 
     /** @param ahead the number of waiters before this one */

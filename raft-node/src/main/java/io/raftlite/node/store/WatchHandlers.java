@@ -3,32 +3,25 @@ package io.raftlite.node.store;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.EntryId;
-import io.raftlite.common.Timer;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.LongPoll;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
-import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.protocol.ApiRoute;
-import io.raftlite.protocol.Content;
 import io.raftlite.replica.Consistency;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The route for watches, which streams changes to clients. Each node serves it from its own state, and forwards
@@ -39,24 +32,8 @@ final class WatchHandlers {
     /** A long poll returns further pages of the history only while its keys and values are shorter than this. */
     private static final int POLL_CHARS = 64 << 10;
 
-    /** @param value null if the key was removed */
-    private record Change(long index, String key, @Nullable Content value) {
-        boolean isBinary() {
-            return value != null && value.isBinary();
-        }
-
-        JsonBuilder describe() {
-            JsonBuilder json = new JsonBuilder().put("index", index).put("key", key);
-            return value == null ? json.put("deleted", true) : json.add(value::writeField);
-        }
-    }
-
     /** The changes up to an index, or {@link ChangeHistory#FORGOTTEN}. */
-    private record Changes(List<Change> all, long index, int characters) {
-        Optional<Change> firstBinary() {
-            return all.stream().filter(Change::isBinary).findFirst();
-        }
-    }
+    private record Changes(WatchChanges found, long index) {}
 
     private final MembershipView members;
     private final Gateway gateway;
@@ -87,19 +64,27 @@ final class WatchHandlers {
     private CompletableFuture<ApiResponse> watch(ApiRequest request) {
         WatchScope scope = WatchScope.of(request);
         Optional<Long> from = from(request);
-        if (gateway.node().isStopping()) {
-            return completedFuture(Problem.NODE_STOPPING.response("this node is stopping", members));
-        }
+        return whenApplied(from.orElse(Long.MAX_VALUE), now -> refusal(scope, from.orElse(now), now)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> begin(request, scope, from.orElse(now))));
+    }
 
+    /** Continues with the current index, which is at least {@code from} unless the whole cluster is before that. */
+    CompletableFuture<ApiResponse> whenApplied(long from, LongFunction<CompletableFuture<ApiResponse>> next) {
         // Compare with the history, not the status: after a start, that counts a snapshot that is still being read.
-        if (from.isPresent() && from.get() <= history.lastIndex()) {
-            // This read needs no leader, but an outdated copy fails it.
-            return afterRead(Consistency.STALE, now -> begin(request, scope, from.get()));
+        // A stale read needs no leader, but an outdated copy fails it.
+        return from <= history.lastIndex()
+                ? afterRead(Consistency.STALE, now -> next.apply(Math.max(from, now)))
+                : afterRead(next);
+    }
+
+    /** Returns why a watch cannot begin after an index. */
+    Optional<ApiResponse> refusal(WatchScope scope, long from, long now) {
+        if (from > now) {
+            return Optional.of(watches.gone(
+                    scope, "the cluster is only at index " + now + ", so " + from + " is one of another cluster"));
         }
-        return afterRead(now -> from.orElse(now) <= now
-                ? begin(request, scope, from.orElse(now))
-                : completedFuture(gone(
-                        "the cluster is only at index " + now + ", so " + from.get() + " is one of another cluster")));
+        return from < history.oldest(scope) ? Optional.of(watches.forgotten(scope, from)) : Optional.empty();
     }
 
     /** Continues with an index that includes every write that was acknowledged before, on any node. */
@@ -121,9 +106,7 @@ final class WatchHandlers {
     }
 
     private CompletableFuture<ApiResponse> begin(ApiRequest request, WatchScope scope, long from) {
-        if (from < history.oldest()) {
-            return completedFuture(forgotten(from));
-        }
+
         Optional<Duration> wait = LongPoll.waitOf(request);
         boolean takesBinary = request.has(Parameter.BINARY);
         Executor background = gateway.node().background();
@@ -134,75 +117,61 @@ final class WatchHandlers {
                 return completedFuture(stream);
             }
             return CompletableFuture.supplyAsync(() -> read(scope, from, 1), background)
-                    .thenCompose(next -> refusal(next).orElseGet(() -> completedFuture(stream)));
+                    .thenCompose(next -> binaryRefusal(scope, next.found).orElseGet(() -> completedFuture(stream)));
         }
-        CompletableFuture<Void> change =
-                Timer.OF_NODES.completeAfter(wait.get(), watches.whenChanged(scope, from), () -> null, background);
+        CompletableFuture<Long> change = watches.whenChanged(scope, from, wait.get());
         // The read keeps a node that is cut off from reporting that nothing has changed.
         return LongPoll.of(
                 request,
                 members,
                 change,
-                () -> afterRead(now -> CompletableFuture.supplyAsync(() -> read(scope, from, POLL_CHARS), background)
-                        .thenCompose(changes -> polled(changes, from, takesBinary))));
+                () -> afterRead(now -> CompletableFuture.supplyAsync(
+                                () -> read(
+                                        scope,
+                                        change.exceptionally(canceled -> from).join(),
+                                        POLL_CHARS),
+                                background)
+                        .thenCompose(changes -> polled(scope, changes, from, takesBinary))));
     }
 
     /** Reads pages of the history until their keys and values have this length. */
     private Changes read(WatchScope scope, long from, int enoughCharacters) {
-        List<Change> changes = new ArrayList<>();
-        AtomicInteger characters = new AtomicInteger();
+        WatchChanges changes = new WatchChanges();
         long last = history.lastIndex();
         long next = from;
-        while (next != ChangeHistory.FORGOTTEN && next < last && characters.get() < enoughCharacters) {
-            next = history.read(next, last, scope::covers, (index, key, value) -> {
-                characters.addAndGet(key.length() + (value == null ? 0 : value.length()));
-                changes.add(new Change(index, key, value));
-            });
+        while (next != ChangeHistory.FORGOTTEN && next < last && changes.length() < enoughCharacters) {
+            next = history.read(next, last, scope, changes);
         }
-        return new Changes(changes, next, characters.get());
+        return new Changes(changes, next);
     }
 
     /** Returns the response to a long poll. A reader of text gets the changes before the first binary value. */
-    private CompletableFuture<ApiResponse> polled(Changes changes, long from, boolean takesBinary) {
+    private CompletableFuture<ApiResponse> polled(WatchScope scope, Changes changes, long from, boolean takesBinary) {
         if (changes.index == ChangeHistory.FORGOTTEN) {
-            return completedFuture(forgotten(from));
+            return completedFuture(watches.forgotten(scope, from));
         }
-        Optional<Change> binary = takesBinary ? Optional.empty() : changes.firstBinary();
-        long index = binary.map(change -> change.index - 1).orElse(changes.index);
-        gateway.requireMemoryFor(changes.characters);
-        List<JsonBuilder> shown = changes.all.stream()
-                .filter(change -> change.index <= index)
-                .map(Change::describe)
-                .toList();
-        return binary.flatMap(any -> refusal(changes))
-                .orElseGet(() -> completedFuture(new JsonBuilder()
-                        .put("index", index)
-                        .put("changes", shown)
-                        .response()));
+        Optional<WatchChanges.Change> binary = takesBinary ? Optional.empty() : changes.found.firstBinary();
+        long index = binary.map(change -> change.index() - 1).orElse(changes.index);
+        gateway.requireMemoryFor(changes.found.length());
+        return binary.flatMap(any -> binaryRefusal(scope, changes.found))
+                .orElseGet(() -> completedFuture(changes.found.upTo(index).response()));
     }
 
     /**
      * Refuses a reader of text whose next event has a binary value. Once the key has no such value, the reader is sent to read the keys
      * again. Otherwise it would be refused for as long as the history has that event.
      */
-    private Optional<CompletableFuture<ApiResponse>> refusal(Changes next) {
+    private Optional<CompletableFuture<ApiResponse>> binaryRefusal(WatchScope scope, WatchChanges next) {
         return next.firstBinary()
-                .filter(binary -> binary.index == next.all.get(0).index)
+                .filter(binary -> binary.index() == next.all().get(0).index())
                 .map(binary -> gateway.read(() -> gateway.node()
                         .calls()
-                        .read(Query.get(binary.key), Consistency.STALE, 0)
+                        .read(Query.get(binary.key()), Consistency.STALE, 0)
                         .thenApply(now -> StoreHandlers.isBinary(Reply.decode(now.result()))
-                                ? StoreHandlers.notText(binary.key, members)
-                                : gone("the key '" + binary.key + "' had a binary value at index " + binary.index
-                                        + ", which only a watch with binary=true gets"))));
-    }
-
-    private ApiResponse forgotten(long from) {
-        return gone("this node knows the changes after index " + history.oldest() + ", not all after " + from);
-    }
-
-    private ApiResponse gone(String detail) {
-        return Problem.HISTORY_GONE.response(
-                detail, members, json -> json.name("oldest").value(history.oldest()));
+                                ? StoreHandlers.notText(binary.key(), members)
+                                : watches.gone(
+                                        scope,
+                                        "the key '" + binary.key() + "' had a binary value at index " + binary.index()
+                                                + ", which only a watch with binary=true gets"))));
     }
 }

@@ -22,16 +22,20 @@ record WatchScope(String text, boolean isPrefix) {
         if (isPrefix == request.parameter(Parameter.KEY).isPresent()) {
             throw new IllegalArgumentException("watch one key or one prefix: ?key=config or ?prefix=services/");
         }
-        AccessRights rights = request.sender().rights();
+        return of(
+                request.parameter(isPrefix ? Parameter.PREFIX : Parameter.KEY).orElse(""),
+                isPrefix,
+                request.sender().rights());
+    }
+
+    /** Like {@link #of(ApiRequest)}, for one watch of a subscription. */
+    static WatchScope of(String text, boolean isPrefix, AccessRights rights) {
         if (isPrefix) {
-            String prefix = request.parameter(Parameter.PREFIX).orElse("");
-            StorePermissions.requireListing(rights, prefix, "");
-            return new WatchScope(prefix, true);
+            StorePermissions.requireListing(rights, text, "");
+        } else {
+            rights.requireKey(TokenRole.READ, StoreTransaction.requireKey(text));
         }
-        String key =
-                StoreTransaction.requireKey(request.parameter(Parameter.KEY).orElse(""));
-        rights.requireKey(TokenRole.READ, key);
-        return new WatchScope(key, false);
+        return new WatchScope(text, isPrefix);
     }
 
     boolean covers(String key) {

@@ -2,16 +2,22 @@ package io.raftlite.node.store;
 
 import io.raftlite.common.SerialExecutor;
 import io.raftlite.common.Timer;
+import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
-import io.raftlite.protocol.Content;
 import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One task at a time follows the history while somebody watches, and the state machine's thread wakes it for watched
  * keys. It sends each event at once to all live watchers, those that keep up. A new or slow client reads the history at
- * its own pace until it has caught up. If the changes that it needs were evicted, its stream ends. So no unbounded
+ * its own pace until it has caught up. If the changes that it needs were evicted, its watch ends. So no unbounded
  * queue exists for slow clients.
  */
 final class Watches implements ChangeHistory.Listener {
@@ -45,13 +50,28 @@ final class Watches implements ChangeHistory.Listener {
 
     private static final int MAX_QUEUE_BYTES = 256 << 10;
 
+    /** After so many periods without a progress event, a node sends its subscribers elsewhere. */
+    private static final int MAX_UNCONFIRMED = 3;
+
+    /**
+     * The watchers of one stream.
+     *
+     * @param behind the position of each watcher that reads the history; they take turns
+     */
+    private record Client(
+            ServerSentEventStream stream,
+            boolean isSubscription,
+            Map<Long, Watcher> watchers,
+            Map<Watcher, Long> behind) {}
+
+    private final MembershipView members;
     private final Supplier<CompletableFuture<Applied>> readBarrier;
     private final ChangeHistory history;
     private final WatchBudget.Share budget;
     private final long progressMillis;
     private final Executor thread;
     private final WatchTopics topics = new WatchTopics();
-    private final Set<WatchTopic> changed = new LinkedHashSet<>();
+    private final Map<ServerSentEventStream, Client> clients = new LinkedHashMap<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
     /** How many messages are being written. */
     private final AtomicInteger writing = new AtomicInteger();
@@ -65,6 +85,7 @@ final class Watches implements ChangeHistory.Listener {
     private long uncountedBytes;
 
     private @Nullable Future<?> progress;
+    private int unconfirmed;
     private boolean isAsking;
     private boolean isClosed;
 
@@ -85,6 +106,7 @@ final class Watches implements ChangeHistory.Listener {
             long progressMillis) {
         this.readBarrier = readBarrier;
         this.history = history;
+        this.members = new MembershipView(node);
         this.budget = budget.new Share();
         this.progressMillis = progressMillis;
         this.thread = new SerialExecutor(node.background());
@@ -93,7 +115,7 @@ final class Watches implements ChangeHistory.Listener {
         node.onceServed(this::close);
     }
 
-    /** Returns how many clients watch. */
+    /** Returns the number of watches, with the long polls. */
     int count() {
         return watchers.get();
     }
@@ -136,49 +158,34 @@ final class Watches implements ChangeHistory.Listener {
         });
     }
 
-    /**
-     * Streams changes to a client, until it disconnects or the node stops.
-     *
-     * @param from the last index that the client knows, which this node has applied
-     * @param takesBinary if false, the stream ends before a binary value
-     */
-    void add(ServerSentEventStream client, WatchScope scope, long from, boolean takesBinary) {
-        addToCount(1);
-        client.whenOver(() -> {
-            addToCount(-1);
-            run(() -> leave(client, scope));
+    /** Streams the changes of one scope to a client, until it disconnects or the node stops. */
+    void add(ServerSentEventStream stream, WatchScope scope, long from, boolean takesBinary) {
+        open(stream, /* isSubscription= */ false);
+        add(new Watcher(stream, Watcher.ALONE, scope, takesBinary, () -> {}), from);
+    }
+
+    /** Begins a stream without watchers. */
+    void open(ServerSentEventStream stream, boolean isSubscription) {
+        run(() -> {
+            if (isClosed) {
+                stream.end();
+                return;
+            }
+            Client client = new Client(stream, isSubscription, new LinkedHashMap<>(2), new LinkedHashMap<>(2));
+            clients.put(stream, client);
+            stream.whenOver(() -> run(() -> leave(client)));
+            if (progress == null) {
+                budget.watched(true);
+                unconfirmed = 0;
+                progress = Timer.OF_NODES.every(Duration.ofMillis(progressMillis), () -> run(this::confirm));
+            }
         });
-        run(() -> begin(client, scope, from, takesBinary));
     }
 
-    private void begin(ServerSentEventStream client, WatchScope scope, long from, boolean takesBinary) {
-        if (isClosed) {
-            client.end();
-        }
-        if (client.isOver()) {
-            return;
-        }
-        publish();
-        WatchTopic topic = topics.open(scope);
-        topic.watchers().add(client);
-        if (!takesBinary) {
-            topic.textOnly().add(client);
-        }
-        if (progress == null) {
-            budget.watched(true);
-            progress = Timer.OF_NODES.every(Duration.ofMillis(progressMillis), () -> run(this::confirm));
-        }
-        client.send(WatchEventEncoder.progress(from));
-        catchUp(client, topic, from);
-    }
-
-    private void leave(ServerSentEventStream client, WatchScope scope) {
-        WatchTopic topic = topics.open(scope);
-        topic.watchers().remove(client);
-        topic.live().remove(client);
-        topic.textOnly().remove(client);
-        topics.closeUnused(scope);
-        if (topics.isEmpty() && progress != null) {
+    private void leave(Client client) {
+        List.copyOf(client.watchers.keySet()).forEach(number -> remove(client, number));
+        clients.remove(client.stream);
+        if (clients.isEmpty() && progress != null) {
             progress.cancel(false);
             progress = null;
             budget.watched(false);
@@ -186,89 +193,157 @@ final class Watches implements ChangeHistory.Listener {
     }
 
     /**
-     * Sends a client the changes that it has missed after an index: one page now, and the next once that is written.
+     * Adds a watcher to its open stream, where it replaces one with the same number.
+     *
+     * @param from the last index that the client knows, which this node has applied
      */
-    private void catchUp(ServerSentEventStream client, WatchTopic topic, long after) {
-        if (client.isOver()) {
-            return;
-        }
-        publish();
-        // Indexes without a command, such as a new leader's first, are not in the history.
-        publishedIndex = Math.max(publishedIndex, after);
-        WatchEventEncoder missed = new WatchEventEncoder();
-        long next = history.read(after, publishedIndex, topic.scope()::covers, missed);
-        if (next == ChangeHistory.FORGOTTEN) {
-            client.end();
-            return;
-        }
-        if (missed.hasBinary() && topic.textOnly().contains(client)) {
-            sends(missed.length());
-            client.send(missed.takeUntilBinary());
-            client.end();
-            return;
-        }
-        if (missed.length() > 0) {
-            sends(missed.length());
-            client.send(missed.take());
-        }
-        if (next == publishedIndex) {
-            topic.live().add(client);
-        } else {
-            catchUpSoon(client, topic, next);
+    void add(Watcher watcher, long from) {
+        run(() -> {
+            Client client = clients.get(watcher.stream());
+            if (client == null) {
+                watcher.removed();
+                return;
+            }
+            publish();
+            remove(client, watcher.number());
+            watchers.incrementAndGet();
+            client.watchers.put(watcher.number(), watcher);
+            topics.open(watcher.scope()).watchers().add(watcher);
+            watcher.queueProgress(from);
+            flush(List.of(client.stream));
+            fallBehind(watcher, from);
+        });
+    }
+
+    /** Ends a watch of a subscription, if it exists. */
+    void remove(ServerSentEventStream stream, long number) {
+        run(() -> Optional.ofNullable(clients.get(stream)).ifPresent(client -> remove(client, number)));
+    }
+
+    private void remove(Client client, long number) {
+        Watcher watcher = client.watchers.remove(number);
+        if (watcher != null) {
+            client.behind.remove(watcher);
+            topics.open(watcher.scope()).watchers().remove(watcher);
+            topics.closeUnused(watcher.scope());
+            watchers.decrementAndGet();
+            watcher.removed();
         }
     }
 
-    private void catchUpSoon(ServerSentEventStream client, WatchTopic topic, long after) {
-        client.whenWritten(() -> run(() -> catchUp(client, topic, after)));
+    private void fallBehind(Watcher watcher, long after) {
+        Client client = Objects.requireNonNull(clients.get(watcher.stream()));
+        watcher.isLive = false;
+        client.behind.put(watcher, after);
+        if (client.behind.size() == 1) {
+            catchUpSoon(client);
+        }
+    }
+
+    private void catchUpSoon(Client client) {
+        client.stream.whenWritten(() -> run(() -> catchUp(client)));
+    }
+
+    /** Sends a watcher one page of the changes that it has missed. The next page follows once that is written. */
+    private void catchUp(Client client) {
+        publish();
+        if (client.behind.isEmpty()) {
+            return;
+        }
+        if (client.stream.waitingBytes() <= MAX_QUEUE_BYTES) {
+            Watcher first = client.behind.keySet().iterator().next();
+            sendPage(client, first, Objects.requireNonNull(client.behind.remove(first)));
+        }
+        if (!client.behind.isEmpty()) {
+            catchUpSoon(client);
+        }
+    }
+
+    private void sendPage(Client client, Watcher watcher, long after) {
+        // Indexes without a command, such as a new leader's first, are not in the history.
+        publishedIndex = Math.max(publishedIndex, after);
+        WatchChanges missed = new WatchChanges();
+        long next = history.read(after, publishedIndex, watcher.scope(), missed);
+        sends(missed.length());
+        if (next == ChangeHistory.FORGOTTEN && client.isSubscription()) {
+            client.stream.send(Watcher.error(watcher.number(), forgotten(watcher.scope(), after)));
+            remove(client, watcher.number());
+        } else if (next == ChangeHistory.FORGOTTEN) {
+            client.stream.end();
+        } else if (!watcher.takes(missed)) {
+            client.stream.send(missed.asEventsUntilBinary());
+            client.stream.end();
+        } else {
+            if (missed.length() > 0) {
+                watcher.queue(missed);
+                flush(List.of(client.stream));
+            }
+            watcher.isLive = next == publishedIndex;
+            if (!watcher.isLive) {
+                client.behind.put(watcher, next);
+            }
+        }
+    }
+
+    /** Returns the refusal of a watch whose changes the history lacks. */
+    ApiResponse forgotten(WatchScope scope, long from) {
+        return gone(
+                scope, "this node knows the changes after index " + history.oldest(scope) + ", not all after " + from);
+    }
+
+    ApiResponse gone(WatchScope scope, String detail) {
+        return Problem.HISTORY_GONE.response(
+                detail, members, json -> json.name("oldest").value(history.oldest(scope)));
     }
 
     /**
-     * Completes once a key was deleted after an index, and also if the history can no longer tell: so check the key
+     * Completes once a key was deleted after an index, after {@code wait}, and also if the history can no longer tell: so check the key
      * again. Cancel the future to stop waiting.
      *
      * @param after an index that this node has applied
      */
-    CompletableFuture<Void> whenDeleted(String key, long after) {
-        return await(new WatchScope(key, false), new WatchTopic.Waiter(after, true, new CompletableFuture<>()));
+    CompletableFuture<Long> whenDeleted(String key, long after, Duration wait) {
+        return await(new WatchScope(key, false), new WatchTopic.Waiter(after, true, new CompletableFuture<>()), wait);
     }
 
-    /** Like {@link #whenDeleted}, for any change in a scope. The caller counts as a watcher meanwhile. */
-    CompletableFuture<Void> whenChanged(WatchScope scope, long after) {
-        addToCount(1);
-        CompletableFuture<Void> done = await(scope, new WatchTopic.Waiter(after, false, new CompletableFuture<>()));
-        var unused = done.whenComplete((nothing, cancelled) -> addToCount(-1));
+    /**
+     * Like {@link #whenDeleted}, for any change in a scope. The result is an index up to which there was none, so the history before it is not
+     * needed any more. The caller counts as a watcher meanwhile.
+     */
+    CompletableFuture<Long> whenChanged(WatchScope scope, long after, Duration wait) {
+        watchers.incrementAndGet();
+        CompletableFuture<Long> done =
+                await(scope, new WatchTopic.Waiter(after, false, new CompletableFuture<>()), wait);
+        var unused = done.whenComplete((index, cancelled) -> watchers.decrementAndGet());
         return done;
     }
 
-    private void addToCount(int delta) {
-        watchers.addAndGet(delta);
-    }
-
-    private CompletableFuture<Void> await(WatchScope scope, WatchTopic.Waiter waiter) {
+    private CompletableFuture<Long> await(WatchScope scope, WatchTopic.Waiter waiter, Duration wait) {
         run(() -> register(scope, waiter));
-        return waiter.done();
+        return Timer.OF_NODES.completeAfter(
+                wait, waiter.done(), () -> Math.max(waiter.after(), publishedIndex), thread);
     }
 
     private void register(WatchScope scope, WatchTopic.Waiter waiter) {
         publish();
         WatchTopic topic = topics.open(scope);
-        topic.waiters().add(waiter);
         publish();
+        topic.waiters().add(waiter);
         if (isClosed || wasMet(scope, waiter)) {
-            waiter.done().complete(null);
+            waiter.done().complete(waiter.after());
         }
         Runnable leave = () -> {
             topic.waiters().remove(waiter);
             topics.closeUnused(scope);
         };
-        var unused = waiter.done().whenComplete((nothing, cancelled) -> run(leave));
+        var unused = waiter.done().whenComplete((index, cancelled) -> run(leave));
     }
 
     private boolean wasMet(WatchScope scope, WatchTopic.Waiter waiter) {
         AtomicBoolean isMet = new AtomicBoolean();
         long next = waiter.after();
         while (next != ChangeHistory.FORGOTTEN && next < publishedIndex && !isMet.get()) {
-            next = history.read(next, publishedIndex, scope::covers, (index, unused, value) -> {
+            next = history.read(next, publishedIndex, scope, (index, unused, value) -> {
                 if (waiter.isMetBy(index, value)) {
                     isMet.set(true);
                 }
@@ -295,29 +370,61 @@ final class Watches implements ChangeHistory.Listener {
             publishedIndex = Math.max(publishedIndex, last);
             return;
         }
+        if (publishedIndex < last && publishedIndex < history.oldest()) {
+            topics.all().stream()
+                    .filter(topic -> publishedIndex < history.oldest(topic.scope()))
+                    .forEach(this::onGap);
+        }
         while (publishedIndex < last) {
-            long before = publishedIndex;
-            long next = history.read(before, last, topics::haveAny, this::note);
+            Map<WatchTopic, WatchChanges> news = new LinkedHashMap<>();
+            long next = history.read(
+                    publishedIndex,
+                    last,
+                    topics::haveAny,
+                    (index, key, value) -> topics.forEachOf(key, topic -> {
+                        topic.wakeWaiters(index, value);
+                        news.computeIfAbsent(topic, first -> new WatchChanges()).changed(index, key, value);
+                    }));
             if (next == ChangeHistory.FORGOTTEN) {
                 endAll();
                 return;
             }
+            send(news);
             publishedIndex = next;
-            long share = budget.reservedBytes() / (1 + count());
-            int queueBytes = (int) Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
-            for (WatchTopic topic : changed) {
-                sends(topic.newsLength());
-                topic.send(queueBytes, this::send).forEach(slow -> catchUpSoon(slow, topic, before));
-            }
-            changed.clear();
         }
+    }
+
+    /** The watchers of the topic end when they try to catch up. */
+    private void onGap(WatchTopic topic) {
+        topic.wakeAllWaiters();
+        topic.watchers().stream()
+                .filter(watcher -> watcher.isLive)
+                .forEach(watcher -> fallBehind(watcher, publishedIndex));
+    }
+
+    private void send(Map<WatchTopic, WatchChanges> news) {
+        long share = budget.reservedBytes() / (1 + clients.size());
+        int queueBytes = (int) Math.max(MIN_QUEUE_BYTES, Math.min(MAX_QUEUE_BYTES, share));
+        Set<ServerSentEventStream> queued = new LinkedHashSet<>();
+        sends(news.values().stream().mapToLong(WatchChanges::length).sum());
+        news.forEach((topic, changes) -> {
+            for (Watcher watcher : topic.watchers()) {
+                if (watcher.isLive && watcher.takes(changes) && watcher.stream().waitingBytes() <= queueBytes) {
+                    watcher.queue(changes);
+                    queued.add(watcher.stream());
+                } else if (watcher.isLive) {
+                    fallBehind(watcher, publishedIndex);
+                }
+            }
+        });
+        flush(queued);
     }
 
     /**
      * Called before a message is sent. Messages stay in memory while a client does not read, so this periodically
      * counts the queued bytes, and disconnects such clients if they exceed the budget.
      */
-    private void sends(int length) {
+    private void sends(long length) {
         uncountedBytes += length;
         if (uncountedBytes >= budget.reservedBytes() / 4) {
             limitWaiting();
@@ -326,33 +433,23 @@ final class Watches implements ChangeHistory.Listener {
 
     private void limitWaiting() {
         uncountedBytes = 0;
-        long waitingBytes =
-                topics.all().stream().mapToLong(WatchTopic::waitingBytes).sum();
+        long waitingBytes = ServerSentEventStream.heldBytes(clients.keySet());
         budget.count(waitingBytes);
         if (budget.isExceeded()) {
             logger.warn("disconnects clients that watch keys, but do not read bytes={}", waitingBytes);
-            watchers().filter(client -> client.waitingBytes() > MIN_QUEUE_BYTES).forEach(ServerSentEventStream::close);
+            clients.keySet().stream()
+                    .filter(client -> client.waitingBytes() > MIN_QUEUE_BYTES)
+                    .forEach(ServerSentEventStream::close);
         }
     }
 
-    private Stream<ServerSentEventStream> watchers() {
-        return topics.all().stream().flatMap(topic -> topic.watchers().stream());
-    }
-
-    private void send(Collection<ServerSentEventStream> clients, ByteBuffer message) {
-        CompletableFuture<Void> written = ServerSentEventStream.send(clients, message);
+    private void flush(Collection<ServerSentEventStream> streams) {
+        CompletableFuture<Void> written = ServerSentEventStream.flush(streams);
         writing.incrementAndGet();
         var unused = written.whenComplete((done, failure) -> {
             if (writing.decrementAndGet() == 0 && isWoken.get()) {
                 run(this::publishSoon);
             }
-        });
-    }
-
-    private void note(long index, String key, @Nullable Content value) {
-        topics.forEachOf(key, topic -> {
-            topic.changed(index, key, value);
-            changed.add(topic);
         });
     }
 
@@ -363,7 +460,12 @@ final class Watches implements ChangeHistory.Listener {
      */
     private void confirm() {
         long now = System.nanoTime();
-        watchers().forEach(ServerSentEventStream::endIfOld);
+        clients.keySet().forEach(ServerSentEventStream::endIfOld);
+        if (unconfirmed++ >= MAX_UNCONFIRMED) {
+            // A node that lags still sends changes, so its clients would not time out.
+            unconfirmed = 0;
+            clients.values().stream().filter(Client::isSubscription).forEach(client -> client.stream.end());
+        }
         // Other stores may need the budget by now, although this one has sent nothing.
         limitWaiting();
         if (isAsking) {
@@ -382,18 +484,25 @@ final class Watches implements ChangeHistory.Listener {
 
     private void publishProgress() {
         publish();
-        List<ServerSentEventStream> idle = topics.all().stream()
-                .flatMap(topic -> topic.live().stream())
-                .filter(client -> client.waitingBytes() <= MIN_QUEUE_BYTES)
-                .toList();
-        send(idle, WatchEventEncoder.progress(publishedIndex));
+        unconfirmed = 0;
+        ByteBuffer ofAll = Watcher.progressOfAll(publishedIndex);
+        for (Client client : clients.values()) {
+            if (client.isSubscription() && client.behind.isEmpty()) {
+                client.stream.queue(ofAll);
+            } else if (client.stream.waitingBytes() <= MAX_QUEUE_BYTES) {
+                client.watchers.values().stream()
+                        .filter(watcher -> watcher.isLive)
+                        .forEach(watcher -> watcher.queueProgress(publishedIndex));
+            }
+        }
+        flush(clients.keySet());
     }
 
     /** Ends all streams. Clients then reconnect, and learn whether the history still has the changes that they need. */
     private void endAll() {
         publishedIndex = history.lastIndex();
-        changed.clear();
-        topics.all().forEach(WatchTopic::end);
+        clients.keySet().forEach(ServerSentEventStream::end);
+        topics.all().forEach(WatchTopic::wakeAllWaiters);
     }
 
     private void close() {

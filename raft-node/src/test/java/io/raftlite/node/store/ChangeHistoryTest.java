@@ -156,7 +156,7 @@ class ChangeHistoryTest {
 
     /** As one event it would be too large for clients, which would ask for it again and again. */
     @Test
-    void a_command_that_changes_too_much_ends_the_history() {
+    void a_command_that_changes_too_much_ends_the_history_of_its_keys_only() {
         set(1, "a", "1");
         for (int i = 0; i < 5; i++) {
             assertThat(history.wantsMore()).as("change " + i).isEqualTo(i < 4);
@@ -165,8 +165,34 @@ class ChangeHistoryTest {
         history.applied(2);
         set(3, "a", "2");
 
-        assertThat(read(1)).isEqualTo(ChangeHistory.FORGOTTEN);
-        assertThat(after(2)).containsExactly("3 a=2");
+        assertThat(List.of("", "0k", "4k")).allMatch(prefix -> history.oldest(new WatchScope(prefix, true)) == 2);
+        assertThat(history.read(1, 3, new WatchScope("0", true), ChangeListener.NONE))
+                .isEqualTo(ChangeHistory.FORGOTTEN);
+        assertThat(history.oldest(new WatchScope("a", false))).isZero();
+        assertThat(after(0)).containsExactly("1 a=1", "3 a=2");
+    }
+
+    @Test
+    void a_large_expiry_in_two_folders_spares_the_folder_between_them() {
+        for (int i = 0; i < 5_000; i++) {
+            history.changed(1, (i % 2 == 0 ? "a/" : "z/") + i + "k".repeat(1_000), null);
+        }
+        history.applied(1);
+
+        assertThat(history.oldest(new WatchScope("m/", true))).isZero();
+        assertThat(history.oldest(new WatchScope("z/4999" + "k".repeat(1_000), false)))
+                .isOne();
+    }
+
+    @Test
+    void a_large_command_that_fits_is_read_whole() {
+        for (int i = 0; i < 1_000; i++) {
+            history.changed(1, i + "k".repeat(1_000), null);
+        }
+        history.applied(1);
+        set(2, "a", "1");
+
+        assertThat(after(0)).hasSize(1_001).endsWith("2 a=1");
     }
 
     @Test
