@@ -68,7 +68,8 @@ record HttpAdminRequests(RaftClient client, ClientContext cluster, Optional<Dura
 
     @Override
     public Watch watchAllKeys(Consumer<KeyChange> listener) {
-        return new WatchRegistry(cluster, this::findGroup, 0).begin(new KeyRange(true, ""), WatchStream.NOW, listener);
+        return new WatchRegistry(cluster, new WatchStreams(cluster), this::findGroup, 0)
+                .begin(new KeyRange(true, ""), WatchFeed.NOW, listener);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.raftlite.client;
 
+import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
 
 /**
@@ -17,10 +19,29 @@ record KeyRange(boolean isPrefix, String text) {
         }
     }
 
-    /** Returns the path to watch it; {@code after} is -1 to begin now. */
-    String path(long after) {
-        return ApiRoute.WATCH.path() + "?" + (isPrefix ? "prefix=" : "key=") + StoreRequests.encode(text)
-                + "&binary=true" + (after < 0 ? "" : "&from=" + after);
+    /** Returns the request for a stream of its own; {@code after} is -1 to begin now. */
+    ClientRequest watch(long after) {
+        return ClientRequest.get(
+                ApiRoute.WATCH,
+                "?" + field() + "=" + StoreRequests.encode(text) + "&binary=true"
+                        + (after < 0 ? "" : "&from=" + after));
+    }
+
+    /** Returns its entry in the request of a subscription. */
+    JsonObject watch(long number, WatchPosition after) {
+        JsonObject json = Json.of(field(), text);
+        json.addProperty("watch", number);
+        if (after.index() >= 0) {
+            json.addProperty("from", after.index());
+        }
+        if (after.incarnation().isKnown()) {
+            json.addProperty("incarnation", after.incarnation().disks());
+        }
+        return json;
+    }
+
+    private String field() {
+        return isPrefix ? "prefix" : "key";
     }
 
     /** Returns the request for the keys in this range after another key; a single key is the first of its prefix. */

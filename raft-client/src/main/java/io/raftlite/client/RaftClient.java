@@ -437,7 +437,7 @@ public final class RaftClient implements AutoCloseable {
 
     /** Watches a key: the listener receives every change after this method has returned. */
     public Watch watch(String key, Consumer<KeyChange> listener) {
-        return coordination().watches().begin(new KeyRange(false, key), WatchStream.NOW, listener);
+        return coordination().watches().begin(new KeyRange(false, key), WatchFeed.NOW, listener);
     }
 
     /** Watches a key after an index, like {@link #watchPrefix(String, long, Consumer)}. */
@@ -455,7 +455,7 @@ public final class RaftClient implements AutoCloseable {
      * node, for the timeout at most, and then reads which keys there are, however long that takes.
      */
     public Watch watchPrefix(String prefix, Consumer<KeyChange> listener) {
-        return coordination().watches().begin(new KeyRange(true, prefix), WatchStream.NOW, listener);
+        return coordination().watches().begin(new KeyRange(true, prefix), WatchFeed.NOW, listener);
     }
 
     /**

@@ -64,7 +64,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    private final WatchStream feed;
+    private final WatchFeed feed;
     private final long maxMergedBytes;
     private final Consumer<KeyChange> listener;
     private final CompletableFuture<Watch> begun = new CompletableFuture<>();
@@ -85,12 +85,12 @@ public final class Watch implements AutoCloseable {
     private WatchPosition position = new WatchPosition(0, new KnownIncarnation());
     private long confirmedNanos = System.nanoTime();
 
-    Watch(WatchStream feed, Consumer<KeyChange> listener) {
+    Watch(WatchFeed feed, Consumer<KeyChange> listener) {
         this(feed, listener, Runtime.getRuntime().maxMemory() / 4);
     }
 
     /** @param maxMergedBytes the watch fails if even the last pending changes of the keys need more */
-    Watch(WatchStream feed, Consumer<KeyChange> listener, long maxMergedBytes) {
+    Watch(WatchFeed feed, Consumer<KeyChange> listener, long maxMergedBytes) {
         this.maxMergedBytes = maxMergedBytes;
         this.limitBytes = mergeBytes();
         this.feed = feed;
@@ -102,7 +102,7 @@ public final class Watch implements AutoCloseable {
         return begun;
     }
 
-    WatchStream feed() {
+    WatchFeed feed() {
         return feed;
     }
 

@@ -13,28 +13,30 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Begins watches. All watches of one range that begin now share a stream. */
+/** Begins watches. All watches of one range that begin now share a feed. */
 final class WatchRegistry {
-    /** Each stream has a thread and a connection. */
-    private static final int MAX_STREAMS = 500;
+    /** At a node before release 1.8, each feed has a thread and a connection. */
+    private static final int MAX_FEEDS = 500;
 
     private final ClientContext cluster;
+    private final WatchStreams streams;
     private final Runnable findGroup;
     private final long maxKnownBytes;
 
     // Guarded by this object.
-    private final List<WatchStream> feeds = new ArrayList<>();
-    private final Map<KeyRange, WatchStream> shared = new HashMap<>();
+    private final List<WatchFeed> feeds = new ArrayList<>();
+    private final Map<KeyRange, WatchFeed> shared = new HashMap<>();
 
-    /** @param maxKnownBytes the memory in which each stream remembers its keys; with 0, no key is read */
-    WatchRegistry(ClientContext cluster, Runnable findGroup, long maxKnownBytes) {
+    /** @param maxKnownBytes the memory in which each feed remembers its keys; with 0, no key is read */
+    WatchRegistry(ClientContext cluster, WatchStreams streams, Runnable findGroup, long maxKnownBytes) {
+        this.streams = streams;
         this.findGroup = findGroup;
         this.maxKnownBytes = maxKnownBytes;
         this.cluster = cluster;
     }
 
     Watch begin(KeyRange range, long after, Consumer<KeyChange> listener) {
-        if (after < WatchStream.NOW) {
+        if (after < WatchFeed.NOW) {
             throw new IllegalArgumentException("the index " + after + " is negative");
         }
         return begin(
@@ -67,29 +69,29 @@ final class WatchRegistry {
     }
 
     private synchronized Watch add(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
-        WatchStream known = after.index() == WatchStream.NOW ? shared.get(range) : null;
+        WatchFeed known = after.index() == WatchFeed.NOW ? shared.get(range) : null;
         if (known != null) {
             Watch watch = new Watch(known, listener);
             if (known.add(watch)) {
                 return watch;
             }
         }
-        feeds.removeIf(WatchStream::isClosed);
-        shared.values().removeIf(WatchStream::isClosed);
-        if (feeds.size() >= MAX_STREAMS) {
+        feeds.removeIf(WatchFeed::isClosed);
+        shared.values().removeIf(WatchFeed::isClosed);
+        if (feeds.size() >= MAX_FEEDS) {
             throw new Refused(
-                    "this client already watches " + MAX_STREAMS + " keys and prefixes; nothing was done",
+                    "this client already watches " + MAX_FEEDS + " keys and prefixes; nothing was done",
                     ErrorCodes.OVERLOADED,
                     "watch a prefix instead of many keys: RaftClient.watchPrefix()");
         }
-        WatchStream feed = new WatchStream(range, after, cluster, maxKnownBytes);
+        WatchFeed feed = new WatchFeed(range, after, cluster, streams, maxKnownBytes);
         feeds.add(feed);
-        if (after.index() == WatchStream.NOW) {
+        if (after.index() == WatchFeed.NOW) {
             shared.put(range, feed);
         }
         Watch watch = new Watch(feed, listener);
         feed.add(watch);
-        cluster.caller().execute(feed::run);
+        feed.post(WatchFeed::subscribe);
         return watch;
     }
 }

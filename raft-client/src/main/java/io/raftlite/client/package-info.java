@@ -9,7 +9,8 @@
  *   {@link ClusterAdmin}       members, backups and health
  * Leases and watches
  *   {@link LeaseRenewer}       renews leases
- *   {@link WatchStream}        one stream of changes, for all watches of the same keys
+ *   {@link WatchFeed}          the position and the keys of all watches of one range
+ *   {@link WatchStreams}       puts the feeds of a group on one {@link WatchStream}, from the node that {@link WatchNodes} chooses
  * </pre>
  *
  * <p>Below this package, {@code calls} brings a request to the leader,

@@ -419,7 +419,8 @@ class WatchTest {
                         stream("id: 5\n\n", event(6, set("b", "2")), event(7, set("d", "2")), event(8, deleted("a"))),
                         GONE);
 
-        Watch watch = new WatchRegistry(client.cluster, () -> {}, 1).begin(new KeyRange(true, ""), 0, notified::add);
+        Watch watch = new WatchRegistry(client.cluster, new WatchStreams(client.cluster), () -> {}, 1)
+                .begin(new KeyRange(true, ""), 0, notified::add);
 
         assertThat(watch.failure().join().code()).isEqualTo("history-gone");
         assertThat(notified)
@@ -436,8 +437,8 @@ class WatchTest {
         node.on(KEYS, keys("a 1 3"), keys("b 1 80", "c 1 81"))
                 .on(WATCH, stream("id: 5\n\n"), GONE, stream("id: 90\n\n"));
 
-        Watch watch = new WatchRegistry(client.cluster, () -> {}, 200)
-                .begin(new KeyRange(true, ""), WatchStream.NOW, notified::add);
+        Watch watch = new WatchRegistry(client.cluster, new WatchStreams(client.cluster), () -> {}, 200)
+                .begin(new KeyRange(true, ""), WatchFeed.NOW, notified::add);
 
         assertThat(watch.failure().join().code()).isEqualTo("history-gone");
         assertThat(watch.index()).isEqualTo(5);

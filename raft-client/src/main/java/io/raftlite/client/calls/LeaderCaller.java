@@ -35,6 +35,8 @@ public final class LeaderCaller {
     private final Duration timeout;
     private final Duration attemptTimeout;
     private final AtomicBoolean isLearning;
+    private final LeaderCaller group;
+    private volatile List<Member> members = List.of();
     private final BoundedSendQueue.Sender sender = this::send;
 
     /**
@@ -52,6 +54,7 @@ public final class LeaderCaller {
         this.unbatched = new RequestQueue(sender, MAX_UNBATCHED, caller::later, timeout, maxBlock);
         this.batched = new RequestQueue(sender, MAX_BATCHED, caller::later, timeout, maxBlock);
         this.isLearning = new AtomicBoolean();
+        this.group = this;
     }
 
     /** Creates a handle on the queues of a group's caller. */
@@ -64,9 +67,20 @@ public final class LeaderCaller {
         this.unbatched = group.unbatched;
         this.batched = group.batched;
         this.isLearning = group.isLearning;
+        this.group = group;
     }
 
-    HttpCaller caller() {
+    /** Returns the caller that all handles of this group share, and that outlives them. */
+    public LeaderCaller ofGroup() {
+        return group;
+    }
+
+    /** Returns the members as a node with a leader has last listed them. */
+    public List<Member> members() {
+        return group.members;
+    }
+
+    public HttpCaller caller() {
         return caller;
     }
 
@@ -120,13 +134,6 @@ public final class LeaderCaller {
         return new LeaderRequest(batches, endpoints, request, deadline, attempt, this::learn).begin();
     }
 
-    /** Records that a node works, and learns the members from it if the known ones may be outdated. */
-    public void onResponseFrom(URI node) {
-        if (endpoints.mayBeOutdated(System.nanoTime())) {
-            learn(node);
-        }
-    }
-
     /**
      * Learns the present members, because all that were known may be replaced while this client runs. A node without a
      * leader may have been removed, and still know others.
@@ -135,20 +142,26 @@ public final class LeaderCaller {
         if (isLearning.getAndSet(true)) {
             return;
         }
-        // This route costs a node less than its status.
-        var unused = caller.get(node, ApiRoute.CLUSTER.path(), Durations.min(timeout, MAX_LEARNING))
-                .thenAccept(response -> learn(MemberLists.of(response.json())))
+        var unused = learn(node, Durations.min(timeout, MAX_LEARNING))
                 .whenComplete((done, failure) -> isLearning.set(false));
     }
 
+    /** Asks a node for the members now. */
+    public CompletableFuture<Void> learn(URI node, Duration limit) {
+        // This route costs a node less than its status.
+        return caller.get(node, ApiRoute.CLUSTER.path(), limit)
+                .thenAccept(response -> learn(MemberLists.of(response.json())));
+    }
+
     private void learn(Members membership) {
-        List<URI> members = membership.all().stream().map(Member::url).toList();
+        List<URI> urls = membership.all().stream().map(Member::url).toList();
         if (membership.leader().isEmpty()) {
-            endpoints.add(members);
+            endpoints.add(urls);
         } else {
             // No request goes to a silent leader, so none would find that another member leads by now.
             endpoints.leader().filter(caller.routes()::isSilent).ifPresent(endpoints::forget);
-            endpoints.learn(members);
+            endpoints.learn(urls);
+            group.members = membership.all();
         }
     }
 

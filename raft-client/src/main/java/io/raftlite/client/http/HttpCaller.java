@@ -521,9 +521,10 @@ public final class HttpCaller implements AutoCloseable {
         }
     }
 
-    /** Prepares a GET whose response may last for hours; the timeout is for each read. */
-    Call prepareStream(URI node, String pathAndQuery, KnownIncarnation own, Duration readTimeout) {
-        Request.Builder request = request(node, pathAndQuery).header(FORWARD, "false");
+    /** Prepares a request whose response may last for hours; the timeout is for each read. */
+    Call prepareStream(URI node, ClientRequest wanted, KnownIncarnation own, Duration readTimeout) {
+        Request.Builder request = request(node, wanted.pathAndQuery()).header(FORWARD, "false");
+        wanted.content().ifPresent(body -> request.post(RequestBody.create(body.bytes(), TYPES.get(body.type()))));
         own.addHeaderTo(request);
         return client.newBuilder().readTimeout(readTimeout).build().newCall(request.build());
     }

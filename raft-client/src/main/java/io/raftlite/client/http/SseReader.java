@@ -17,7 +17,7 @@ public final class SseReader implements Closeable {
     private static final String ID = "id:";
     private static final String DATA = "data:";
 
-    /** An event; {@code data} is empty if it has only an id. */
+    /** An event; {@code data} is empty if it has only an id, and {@code id} is -1 if it has none. */
     public record Event(long id, String data) {}
 
     private final HttpCaller caller;
@@ -31,11 +31,11 @@ public final class SseReader implements Closeable {
      * @param readTimeout how long the node may send nothing
      */
     public SseReader(
-            HttpCaller caller, URI node, String pathAndQuery, KnownIncarnation incarnation, Duration readTimeout) {
+            HttpCaller caller, URI node, ClientRequest request, KnownIncarnation incarnation, Duration readTimeout) {
         this.caller = caller;
         this.node = node;
         this.incarnation = incarnation;
-        this.call = caller.prepareStream(node, pathAndQuery, incarnation, readTimeout);
+        this.call = caller.prepareStream(node, request, incarnation, readTimeout);
     }
 
     /** Sends the request. Returns the response if it is not a stream of events. */
@@ -43,7 +43,7 @@ public final class SseReader implements Closeable {
         Response received = call.execute();
         if (received.isSuccessful()) {
             incarnation.updateFrom(received);
-            caller.incarnation().updateFrom(received);
+
             response = received;
             return Optional.empty();
         }
@@ -63,7 +63,7 @@ public final class SseReader implements Closeable {
                 id = number(line.substring(ID.length()).strip());
             } else if (line.startsWith(DATA)) {
                 data.append(line, DATA.length(), line.length());
-            } else if (line.isEmpty() && id >= 0) {
+            } else if (line.isEmpty() && (id >= 0 || !data.isEmpty())) {
                 return new Event(id, data.toString());
             }
         }

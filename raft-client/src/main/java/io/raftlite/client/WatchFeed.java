@@ -1,0 +1,578 @@
+package io.raftlite.client;
+
+import com.google.gson.JsonObject;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.callbacks.Callbacks;
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RetryPolicy;
+import io.raftlite.client.http.RetryPolicy.Step;
+import io.raftlite.client.http.SseReader.Event;
+import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.ClientCodes;
+import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ErrorCodes;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows a range of keys for all watches of it, on one {@link WatchStream} at a time.
+ *
+ * <p>It knows which keys there are, and when each was last changed. It reads them after the first stream has begun, and
+ * again whenever the cluster no longer has all changes since the last event: the differences are then reported as changes.
+ * Changes that such a read has already seen come once more in the stream, and are left out.
+ *
+ * <pre>
+ *   stream from 17 breaks ... 410: history begins at 90 ... new stream, id 120 ... read the keys ... events after 120
+ * </pre>
+ *
+ * <p>If there are too many keys to remember, it only forwards the events, and ends where it would have to read them again.
+ *
+ * <p>Its stream must not wait while it reads the keys, so events and failures wait in an inbox. If that is full, the feed leaves the stream, and
+ * later resumes from the history. One thread at a time takes from the inbox, so the other fields need no lock.
+ */
+final class WatchFeed {
+    private static final Logger logger = LoggerFactory.getLogger(WatchFeed.class);
+
+    /** The clients of a node that has stopped must not all reach the next one at once. */
+    private static final int JITTER_MILLIS = 250;
+
+    private static final int MAX_INBOX_CHARACTERS = 1 << 20;
+
+    /**
+     * The changes up to an index; without any, it reports progress.
+     *
+     * @param disks the cluster incarnation, or empty
+     */
+    record Event(long index, List<JsonObject> changes, String disks, int characters) {}
+
+    static final long NOW = -1;
+
+    /** The memory that {@link #known} needs for a key, without its characters. */
+    private static final int ENTRY_BYTES = 120;
+
+    private final KeyRange range;
+    private final boolean isShared;
+    private final long maxKnownBytes;
+    private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
+    private final ClientContext cluster;
+    private final List<Watch> watches = new CopyOnWriteArrayList<>();
+
+    private volatile boolean isClosed;
+    private final WatchStreams streams;
+
+    /** Each task returns whether its thread must take the next one. Guarded by itself, like the next two fields. */
+    private final Deque<BooleanSupplier> inbox = new ArrayDeque<>(2);
+
+    private long inboxCharacters;
+    private boolean isDraining;
+
+    private volatile @Nullable WatchStream stream;
+    private volatile Watch.@Nullable Update latest;
+    private volatile RaftClientException reason =
+            new Unavailable("no node has responded", ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
+
+    /**
+     * What is known of a key that has a value.
+     *
+     * @param version the index of its last change
+     * @param hash shows whether a read found another value: a restore gives keys new versions and leaves most values
+     */
+    private record Known(long version, long hash) {
+        private static final long FACTOR = 0x100000001b3L;
+
+        private static Known of(KeyChange change) {
+            // FNV-1a with 64 bits: those of String.hashCode are too few to distinguish all values.
+            long hash = 0xcbf29ce484222325L;
+            for (byte next : change.bytes().orElseThrow()) {
+                hash = (hash ^ Byte.toUnsignedInt(next)) * FACTOR;
+            }
+            return new Known(change.index(), hash);
+        }
+    }
+
+    private Map<String, Known> known = new HashMap<>();
+    private long knownBytes;
+    /** Whether {@link #known} has only keys whose change a read has seen before the stream. */
+    private boolean hasTooMany;
+
+    /** Whether {@link #known} has all keys; else the deletion of any other key is reported, too. */
+    private boolean knowsAll;
+
+    /** Whether the keys must be read when the next stream begins. */
+    private volatile boolean mustRead;
+
+    /** Whether the differences that a read of all keys finds are reported to the listeners. */
+    private boolean reportsDifferences;
+
+    private long position;
+
+    /** The cluster incarnation that the position belongs to. */
+    private KnownIncarnation incarnation;
+
+    /** Whether the next event is the first of a stream, which only repeats the position that was requested. */
+    private boolean isFirstEvent;
+
+    /** When a node last confirmed that it had sent all changes. A change alone is no proof: a lagging node sends those, too. */
+    private long confirmedNanos = System.nanoTime();
+
+    private int failures;
+
+    /** Whether a refusal was logged since the last event. */
+    private boolean hasWarned;
+
+    /**
+     * @param start the position after which the watches begin; index 0 to report all keys first, -1 for now
+     * @param maxKnownBytes the memory for remembered keys; with 0, no key is read
+     */
+    WatchFeed(KeyRange range, WatchPosition start, ClientContext cluster, WatchStreams streams, long maxKnownBytes) {
+        long after = start.index();
+        this.range = range;
+        this.incarnation = start.incarnation();
+        this.position = after == 0 ? NOW : after;
+        this.reportsDifferences = after == 0;
+        this.isShared = after == NOW;
+        this.maxKnownBytes = maxKnownBytes;
+        this.hasTooMany = maxKnownBytes == 0;
+        this.mustRead = !hasTooMany;
+        this.knowsAll = after <= 0 && !hasTooMany;
+        this.cluster = cluster;
+        this.streams = streams;
+    }
+
+    /** Adds a watch, which sees all changes from now on. Returns false if this stream has ended. */
+    boolean add(Watch watch) {
+        synchronized (watches) {
+            if (isClosed) {
+                return false;
+            }
+            watches.add(watch);
+        }
+        Watch.Update begun = latest;
+        if (begun != null) {
+            watch.take(new Watch.Update(List.of(), begun.position(), begun.confirmedNanos()));
+            callbacks().execute(watch::deliver);
+        }
+        return true;
+    }
+
+    Callbacks callbacks() {
+        return cluster.callbacks();
+    }
+
+    void remove(Watch watch) {
+        synchronized (watches) {
+            watches.remove(watch);
+            if (watches.isEmpty()) {
+                close();
+            }
+        }
+    }
+
+    private void close() {
+        isClosed = true;
+        leaveStream();
+    }
+
+    private void leaveStream() {
+        WatchStream open = stream;
+        if (open != null) {
+            open.remove(this);
+        }
+    }
+
+    /** Ends all watches. */
+    private void end(RaftClientException failure) {
+        reason = failure;
+        synchronized (watches) {
+            close();
+        }
+        watches.forEach(watch -> watch.fail(failure));
+        responded.complete(true);
+    }
+
+    /** Completes with the first event of a node, or with the end of this stream. */
+    CompletableFuture<Boolean> responded() {
+        return responded;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns why the watches have not begun yet. */
+    RaftClientException reason() {
+        return reason;
+    }
+
+    KeyRange range() {
+        return range;
+    }
+
+    /** Returns where a stream must begin. It does not change between subscribing and the first event. */
+    WatchPosition position() {
+        return new WatchPosition(position, incarnation);
+    }
+
+    /** Queues an event for {@link #drain}; returns false if the inbox is full. */
+    boolean offer(Event event) {
+        synchronized (inbox) {
+            if (inboxCharacters > MAX_INBOX_CHARACTERS) {
+                return false;
+            }
+            inboxCharacters += ENTRY_BYTES + event.characters;
+            inbox.add(() -> take(event));
+            return true;
+        }
+    }
+
+    /** Runs a task after the events in the inbox, on another thread. */
+    void post(Consumer<WatchFeed> task) {
+        synchronized (inbox) {
+            inbox.add(() -> {
+                task.accept(this);
+                return true;
+            });
+        }
+        callbacks().execute(this::drain);
+    }
+
+    /** Empties the inbox, unless another thread does. It may call the listeners. */
+    void drain() {
+        synchronized (inbox) {
+            if (isDraining) {
+                return;
+            }
+            isDraining = true;
+        }
+        if (mustRead) {
+            cluster.caller().execute(this::work);
+        } else {
+            work();
+        }
+    }
+
+    private void work() {
+        BooleanSupplier task = nextTask();
+        while (task != null && step(task)) {
+            task = nextTask();
+        }
+    }
+
+    private @Nullable BooleanSupplier nextTask() {
+        synchronized (inbox) {
+            isDraining = !inbox.isEmpty();
+            return inbox.poll();
+        }
+    }
+
+    private boolean step(BooleanSupplier task) {
+        Thread.interrupted();
+        if (cluster.caller().isClosed()) {
+            end(ClientFutures.closed());
+        }
+        try {
+            return isClosed || task.getAsBoolean();
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            // Whatever the failure is, the watches must not end silently.
+            leaveStream();
+            synchronized (inbox) {
+                inbox.clear();
+                inboxCharacters = 0;
+            }
+            subscribeAfter(onFailure("", failure));
+            return true;
+        }
+    }
+
+    /** This and the next three methods are tasks for {@link #post}. */
+    void subscribe() {
+        join(() -> streams.subscribe(this, Duration.ZERO));
+    }
+
+    void subscribeAlone(URI node) {
+        join(() -> streams.subscribeAlone(this, node));
+    }
+
+    /** The next stream pauses in place of its feeds, so that one request has them all. */
+    void onBroken(URI node, Throwable failure) {
+        Duration pause = onFailure(node + ": ", failure);
+        join(() -> streams.subscribe(this, pause));
+    }
+
+    void onRefusal(NodeResponse response) {
+        subscribeAfter(refused(response));
+    }
+
+    private void subscribeAfter(Duration pause) {
+        cluster.caller().later(pause.toNanos(), () -> post(WatchFeed::subscribe));
+    }
+
+    private void join(Supplier<WatchStream> next) {
+        isFirstEvent = true;
+        stream = isClosed ? null : next.get();
+        if (isClosed) {
+            leaveStream();
+        }
+    }
+
+    /** Ends this feed, or returns the pause before its next attempt. */
+    private Duration onFailure(String source, Throwable failure) {
+        // Each page of the first read has had the whole timeout.
+        if (failure instanceof OutOfMemoryError || (latest == null && responded.isDone())) {
+            known = new HashMap<>();
+            end(ClientFutures.toClientException(failure));
+        }
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof Refused ofRead && policy().afterRefusal(ofRead.code()) == Step.WARN_AND_RETRY) {
+            warn(ofRead.code(), message, new Advice(ofRead.hint(), ofRead.hintForShell()));
+        } else if (failure instanceof IOException cause
+                && policy().after(new HttpFailure(cause, false)) == Step.WARN_AND_RETRY) {
+            warn(ClientCodes.UNREACHABLE, source + message, Advice.TRUST);
+        }
+        return pause(message);
+    }
+
+    private RetryPolicy policy() {
+        return latest == null ? RetryPolicy.NEW_WATCH : RetryPolicy.RUNNING_WATCH;
+    }
+
+    private void warn(String code, String message, Advice hint) {
+        if (!hasWarned) {
+            logger.warn(
+                    "a watch gets no changes, and keeps trying after={} code={} reason={}", position, code, message);
+        }
+        hasWarned = true;
+        cluster.endpoints()
+                .onRefusal(new NodeResponse.Problem(code, message, hint, "not-applied", false, Optional.empty()));
+    }
+
+    private void resync() {
+        if (hasTooMany) {
+            endAtGap();
+        }
+        position = NOW;
+        mustRead = true;
+        reportsDifferences = true;
+        knowsAll = true;
+    }
+
+    private void endAtGap() {
+        logger.error("a watch ends: it has missed changes, and has too many keys to compare after={}", position);
+        end(new Refused(
+                "the watch has missed changes, and has too many keys to find out which",
+                ErrorCodes.HISTORY_GONE,
+                "begin again with all keys; with a longer prefix or a larger heap, the watch would have resumed"));
+    }
+
+    /** Like {@link #onFailure}. */
+    private Duration refused(NodeResponse response) {
+        String code = response.code();
+        boolean hasBegun = latest != null;
+        boolean canResync = hasBegun || position <= 0;
+        if (code.equals(ErrorCodes.CLUSTER_REPLACED) && !canResync) {
+            incarnation.markReplaced();
+            end(new Refused(
+                    "another cluster has replaced the one with this position",
+                    ErrorCodes.HISTORY_GONE,
+                    "begin with 0, which reports all keys"));
+            return Duration.ZERO;
+        }
+        if (code.equals(ErrorCodes.CLUSTER_REPLACED)) {
+            logger.warn("the cluster was replaced, reads the keys again after={} node={}", position, response.from());
+            incarnation = new KnownIncarnation();
+            resync();
+            return Duration.ZERO;
+        }
+        if (code.equals(ErrorCodes.HISTORY_GONE) && canResync) {
+            logger.debug("history gone, reads the keys again after={}", position);
+            resync();
+            return Duration.ZERO;
+        }
+        String message = response.from() + ": " + response.reason();
+        Advice hint = response.problem().map(NodeResponse.Problem::hint).orElse(Advice.NONE);
+        Step step = policy().after(response, cluster.endpoints().hasEncrypted(), true);
+        if (step == Step.FAIL || (step == Step.ASK_OTHERS && hasAskedAll())) {
+            end(new Refused(message, code, hint));
+            return Duration.ZERO;
+        }
+        if (step == Step.WARN_AND_RETRY || (hasBegun && code.equals(ErrorCodes.OVERLOADED) && hasAskedAll())) {
+            warn(code, message, hint);
+        }
+        Duration pause = pause(message);
+        if (code.equals(ErrorCodes.OVERLOADED) && !isClosed) {
+            reason = new Unavailable(String.valueOf(reason.getMessage()), code, Advice.EXAMINE);
+        }
+        return pause;
+    }
+
+    private boolean hasAskedAll() {
+        int size = cluster.endpoints().all().size();
+        return size == 1 || failures >= size;
+    }
+
+    private Duration pause(String failure) {
+        if (isClosed) {
+            return Duration.ZERO;
+        }
+        logger.debug("watch interrupted after={} reason={}", position, failure);
+        reason = new Unavailable(
+                "no node could begin the watch in time: " + failure, ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
+        return policy().pause(failures++)
+                .plusMillis(latest == null ? 0 : ThreadLocalRandom.current().nextInt(JITTER_MILLIS));
+    }
+
+    private boolean take(Event event) {
+        synchronized (inbox) {
+            inboxCharacters -= ENTRY_BYTES + event.characters;
+        }
+        if (isFirstEvent && !event.disks.isEmpty()) {
+            incarnation.update(event.disks);
+            cluster.caller().incarnation().update(event.disks);
+        }
+        responded.complete(true);
+        List<KeyChange> changes = new ArrayList<>();
+        if (mustRead) {
+            read(event.index, changes);
+            mustRead = false;
+        }
+        if (isClosed) {
+            return true;
+        }
+        if (!event.changes.isEmpty()) {
+            read(event, changes);
+        } else if (!isFirstEvent || position == NOW) {
+            confirmedNanos = System.nanoTime();
+        }
+        isFirstEvent = false;
+        failures = 0;
+        if (hasWarned) {
+            logger.info("a watch gets changes again after={}", position);
+            hasWarned = false;
+        }
+
+        position = event.index;
+        if (!incarnation.isKnown()) {
+            // A new cluster has no name until its members have met, and the stream may have begun before.
+            incarnation = cluster.caller().incarnation();
+        }
+        Watch.Update update = new Watch.Update(changes, new WatchPosition(position, incarnation), confirmedNanos);
+        // Set before delivery, so that a watch added now either begins at this update or receives it below.
+        latest = update;
+        List<Watch> all = List.copyOf(watches);
+        all.forEach(watch -> watch.take(update));
+        if (hasTooMany && !isShared) {
+            // The feed waits for the listener, or the last change of every key would pile up here.
+            all.forEach(Watch::deliver);
+            return true;
+        }
+        return callbacks()
+                .run(all.stream().<Runnable>map(watch -> watch::deliver).toList(), this::work);
+    }
+
+    /** Reads all keys, and adds the differences if they are reported. The first read reports each page at once. */
+    private void read(long index, List<KeyChange> changes) {
+        long bound = position == NOW ? index : position;
+        Map<String, Known> found = new HashMap<>();
+        long foundBytes = 0;
+        Optional<String> next = Optional.of("");
+        while (next.isPresent() && !isClosed) {
+            KeyPage page =
+                    StoreRequests.page(ClientFutures.await(cluster.leader().send(range.read(next.get())))
+                            .json());
+            for (KeyPage.Item item : page.items()) {
+                // What has changed after the bound comes in the stream.
+                if (range.contains(item.key()) && (knowsAll || item.version() <= bound)) {
+                    Known last = known.get(item.key());
+                    KeyChange change = item.asChange();
+                    Known now = Known.of(change);
+                    if (!hasTooMany) {
+                        found.put(item.key(), now);
+                        foundBytes += bytes(item.key());
+                    }
+                    if (reportsDifferences && (last == null || last.hash != now.hash)) {
+                        changes.add(change);
+                    }
+                }
+            }
+            if (foundBytes > maxKnownBytes && latest != null) {
+                endAtGap();
+            } else if (foundBytes > maxKnownBytes && !hasTooMany) {
+                forget(found, bound);
+            }
+            if (latest == null) {
+                watches.forEach(watch -> changes.forEach(watch::deliver));
+                changes.clear();
+            }
+            next = range.isPrefix() && (reportsDifferences || !hasTooMany) ? page.next() : Optional.empty();
+        }
+        if (reportsDifferences) {
+            known.keySet().stream()
+                    .filter(key -> !found.containsKey(key))
+                    .forEach(key -> changes.add(new KeyChange(key, Optional.empty(), index)));
+        }
+        known = found;
+        knownBytes = foundBytes;
+    }
+
+    private static int bytes(String key) {
+        return ENTRY_BYTES + key.length();
+    }
+
+    /** Keeps only the keys whose change after an index was read, because the stream will repeat it. */
+    private void forget(Map<String, Known> keys, long index) {
+        keys.values().removeIf(key -> key.version <= index);
+        hasTooMany = true;
+        knowsAll = false;
+    }
+
+    /** Adds the changes of an event, except for those that a read has already seen. */
+    private void read(Event event, List<KeyChange> changes) {
+        Set<String> changed = new HashSet<>();
+        for (JsonObject change : event.changes) {
+            long index = Json.optionalNumber(change, "index").orElse(event.index);
+            String key = Json.string(change, "key");
+            boolean isDeleted = Json.isTrue(change, "deleted");
+            Known last = known.get(key);
+            boolean wasRead = last == null ? isDeleted && knowsAll : last.version >= index;
+            // A transaction may change a key several times.
+            if (wasRead && !changed.contains(key)) {
+                continue;
+            }
+            changed.add(key);
+            KeyChange next = new KeyChange(key, StoreValues.of(change), index, StoreValues.isBinary(change));
+            if (!isDeleted && !hasTooMany) {
+                knownBytes += known.put(key, Known.of(next)) == null ? bytes(key) : 0;
+            } else if (known.remove(key) != null) {
+                knownBytes -= bytes(key);
+            }
+            changes.add(next);
+        }
+        if (knownBytes > maxKnownBytes && !hasTooMany) {
+            forget(known, event.index);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.raftlite.client;
+
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.LeaderCaller;
+import io.raftlite.client.http.Endpoints;
+import java.lang.ref.WeakReference;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps all watches of a group on one {@link WatchStream}, whichever handle has begun them. A stream that works is given up only after its
+ * successor has begun, because a full node would not admit it again. Thread-safe.
+ */
+final class WatchStreams {
+    private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The streams of a client's groups, for as long as a handle or a watch uses them. */
+    static final class ByGroup {
+        private final Map<Endpoints, WeakReference<WatchStreams>> all = new WeakHashMap<>();
+
+        synchronized WatchStreams of(ClientContext group) {
+            WatchStreams streams = Optional.ofNullable(all.get(group.endpoints()))
+                    .map(WeakReference::get)
+                    .orElseGet(() -> new WatchStreams(group));
+            all.put(group.endpoints(), new WeakReference<>(streams));
+            return streams;
+        }
+    }
+
+    private final LeaderCaller leader;
+    private final Endpoints endpoints;
+    private final WatchNodes nodes;
+
+    // Guarded by this object. A stream never calls it with its own lock.
+    private @Nullable WatchStream current;
+
+    /** A stream that takes no more watches, and gives its own to the next one. */
+    private @Nullable WatchStream previous;
+
+    private long reviewNanos = nextReview();
+
+    /** The reviews in a row that have found the stream at another node than the favourite. */
+    private int misplacedReviews;
+
+    WatchStreams(ClientContext cluster) {
+        this.leader = cluster.leader().ofGroup();
+        this.endpoints = cluster.endpoints();
+        this.nodes = new WatchNodes(leader, endpoints, cluster.timeout().dividedBy(3));
+    }
+
+    LeaderCaller leader() {
+        return leader;
+    }
+
+    /** Adds a feed to the stream. If there is none, it is opened after {@code pause}, with all feeds that have come by then. */
+    synchronized WatchStream subscribe(WatchFeed feed, Duration pause) {
+        if (current != null && current.add(feed)) {
+            return current;
+        }
+        WatchStream next = new WatchStream(this, /* isSubscription= */ true);
+        next.add(feed);
+        current = next;
+        leader.caller().later(pause.toNanos(), () -> next.run(nodes.choose()));
+        return next;
+    }
+
+    /** Opens a stream for one feed, at a node before release 1.8. */
+    WatchStream subscribeAlone(WatchFeed feed, URI node) {
+        WatchStream alone = new WatchStream(this, /* isSubscription= */ false);
+        alone.add(feed);
+        leader.caller().execute(() -> alone.run(node));
+        return alone;
+    }
+
+    synchronized void onBegun(WatchStream stream) {
+        nodes.onBegun();
+        if (stream.isSubscription()) {
+            Stream.of(current, previous)
+                    .filter(old -> old != null && old != stream)
+                    .forEach(WatchStream::handOver);
+            current = stream;
+            previous = null;
+        }
+    }
+
+    void onRefused(URI node) {
+        nodes.onFailed(node);
+    }
+
+    void onBroken(URI node) {
+        nodes.onFailed(node);
+        endpoints.forget(node);
+    }
+
+    /**
+     * Sends further feeds to another node, because that of the stream has not taken one.
+     *
+     * @param keepsOthers whether the present feeds stay, because no single node may have room for all
+     */
+    synchronized void onNotAdded(WatchStream stream, URI node, boolean keepsOthers) {
+        if (current == stream) {
+            nodes.onFailed(node);
+            current = null;
+            previous = keepsOthers ? null : stream;
+        }
+    }
+
+    /** From time to time, moves the stream to a better node. Its positions are recent now, so a restarted node has their history too. */
+    synchronized void onProgress(WatchStream stream, URI node) {
+        if (System.nanoTime() - reviewNanos >= 0) {
+            reviewNanos = nextReview();
+            leader.caller().execute(() -> {
+                if (mayMove(stream, nodes.isFavourite(node))) {
+                    nodes.betterThan(node).ifPresent(new WatchStream(this, /* isSubscription= */ true)::run);
+                }
+            });
+        }
+    }
+
+    /** The favourite may be far away, full or down for good, so it is tried less and less often. */
+    private synchronized boolean mayMove(WatchStream stream, boolean isFavourite) {
+        misplacedReviews = isFavourite ? 0 : misplacedReviews + 1;
+        return stream == current
+                && !isFavourite
+                && (Integer.bitCount(misplacedReviews) == 1 || misplacedReviews % 16 == 0);
+    }
+
+    private static long nextReview() {
+        return System.nanoTime() + ThreadLocalRandom.current().nextLong(REVIEW_NANOS, 2 * REVIEW_NANOS);
+    }
+}
