@@ -37,6 +37,7 @@ public final class KeyValueMachine implements StateMachine {
     static final int MAX_LISTING_BYTES = 1 << 20;
 
     private static final int MAX_MATCHING_WAITERS = 100;
+    private static final int MAX_READ_WAITERS = 16;
     private static final int MAX_DESCRIPTION_CHARS = 200;
 
     /** Leases that expire within one step share an entry of the log. */
@@ -411,17 +412,19 @@ public final class KeyValueMachine implements StateMachine {
         if (query.lease() != 0 && waiter != null && waiter.lease() != query.lease()) {
             return new Reply(Reply.Outcome.NOT_EQUAL, "", 0);
         }
+        return new Reply(Reply.Outcome.OK, keys.waiterBefore(key, prefix).orElse(""), waitersAhead(key, prefix));
+    }
+
+    /** Reads the first few waiters, and lets the tree count the rest. Only in a long queue are other keys between them counted too. */
+    private long waitersAhead(String key, String prefix) {
         Iterator<byte[]> queue = keys.from(PackedItem.probe(StoreTransaction.appendedKey(prefix, 0)));
+        byte[] own = PackedItem.probe(key);
+        byte[] item = queue.next();
         long ahead = 0;
-        while (ahead < Query.MAX_AHEAD) {
-            byte[] item = queue.next();
-            String next = PackedItem.key(item);
-            if (next.equals(key)) {
-                break;
-            }
-            ahead += StoreTransaction.isAppended(next, prefix) && PackedItem.isOfLease(item) ? 1 : 0;
+        for (; ahead < MAX_READ_WAITERS && KeyOrder.compare(item, own) < 0; item = queue.next()) {
+            ahead += PackedItem.isOfLease(item) && StoreTransaction.isAppended(PackedItem.key(item), prefix) ? 1 : 0;
         }
-        return new Reply(Reply.Outcome.OK, keys.waiterBefore(key, prefix).orElse(""), ahead);
+        return Math.min(Query.MAX_AHEAD, ahead + keys.count(item, own));
     }
 
     /** Returns the approximate length of a query's result, without creating it. */
