@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.raftlite.RaftException;
 import io.raftlite.http.BodyReader;
 import io.raftlite.http.ByteBudget;
+import io.raftlite.http.socket.InboundConnection;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.protocol.ApiRoute;
 import io.undertow.server.HttpHandler;
@@ -343,6 +344,7 @@ public final class ApiDispatcher implements HttpHandler {
     }
 
     private void sendOrClose(HttpServerExchange exchange, ApiResponse response) {
+        InboundConnection.serveIfDue();
         try {
             send(exchange, response);
         } catch (RuntimeException failure) {

@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.EncryptedOnly;
+import io.raftlite.http.socket.InboundConnection;
 import io.raftlite.tls.Tls;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
@@ -126,7 +127,10 @@ public final class HttpServer implements AutoCloseable {
     }
 
     public static HttpServer start(Settings settings, HttpHandler next, IdleConnectionCloser open) throws IOException {
-        HttpHandler handler = open.watching(next);
+        HttpHandler handler = open.watching(exchange -> {
+            InboundConnection.serveIfDue();
+            next.handleRequest(exchange);
+        });
         Undertow.Builder builder = Undertow.builder()
                 .setIoThreads(IO_THREADS)
                 .setWorkerThreads(WORKER_THREADS)
@@ -175,6 +179,7 @@ public final class HttpServer implements AutoCloseable {
                 .createStreamConnectionServer(
                         new InetSocketAddress(InetAddress.getByName(settings.bind), settings.port),
                         ChannelListeners.openListenerAdapter(connection -> {
+                            InboundConnection.serveIfDue();
                             LazySuspendConduit.install(connection);
                             listener.handleEvent(connection);
                         }),

@@ -2,6 +2,7 @@ package io.raftlite.node.http;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.raftlite.http.socket.InboundConnection;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ public final class ServerSentEventStream {
     public static final String LAST_EVENT_ID = "Last-Event-ID";
 
     private static final int MAX_WAITING_BYTES = 1 << 20;
+    private static final int MAX_JOINED_BYTES = 2 << 10;
     private static final long MAX_AGE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /** Together with the time for reading the file of tokens, less than a second. */
@@ -221,6 +223,7 @@ public final class ServerSentEventStream {
 
     /** Writes what the connection takes now; runs on its thread. */
     private void write() {
+        InboundConnection.serveIfDue();
         Runnable task;
         boolean ends;
         try {
@@ -246,6 +249,9 @@ public final class ServerSentEventStream {
     /** Returns whether nothing waits any more. */
     private boolean writeWaiting() throws IOException {
         while (!waiting.isEmpty()) {
+            if (writtenBytes == 0) {
+                joinSmallMessages();
+            }
             ByteBuffer next = waiting.element().slice().position(writtenBytes);
             int written = channel.write(next);
             writtenBytes += written;
@@ -266,5 +272,25 @@ public final class ServerSentEventStream {
             channel.resumeWrites();
         }
         return true;
+    }
+
+    /** Saves a system call for each of the first messages. */
+    private void joinSmallMessages() {
+        int count = 0;
+        int bytes = 0;
+        for (ByteBuffer message : waiting) {
+            if (bytes + message.remaining() > MAX_JOINED_BYTES) {
+                break;
+            }
+            count++;
+            bytes += message.remaining();
+        }
+        if (count > 1) {
+            ByteBuffer joined = ByteBuffer.allocate(bytes);
+            while (count-- > 0) {
+                joined.put(waiting.remove().duplicate());
+            }
+            waiting.addFirst(joined.flip());
+        }
     }
 }

@@ -11,8 +11,12 @@ import io.undertow.util.Methods;
 import io.undertow.util.Protocols;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,16 @@ public final class InboundConnection implements Network.Incoming {
     /** Frames are handled as soon as they are read, so all connections of a thread can share a buffer. */
     private static final ThreadLocal<ByteBuffer> BUFFERS =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(READ_BYTES));
+
+    private static final long MAX_UNSERVED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** The connections of one I/O thread, which alone uses this object. */
+    private static final class OfThread {
+        private final List<InboundConnection> connections = new ArrayList<>();
+        private long servedNanos = System.nanoTime();
+    }
+
+    private static final ThreadLocal<@Nullable OfThread> OF_THREAD = new ThreadLocal<>();
 
     private static final Logger logger = LoggerFactory.getLogger(InboundConnection.class);
 
@@ -79,9 +93,46 @@ public final class InboundConnection implements Network.Incoming {
         exchange.endExchange();
     }
 
+    /**
+     * Serves the links of this I/O thread from time to time. Call it between two pieces of work for clients: the thread accepts all new connections and
+     * serves all that are ready before it polls again, and a few hundred of them outlast an election timeout.
+     */
+    public static void serveIfDue() {
+        OfThread own = OF_THREAD.get();
+        if (own != null && System.nanoTime() - own.servedNanos >= MAX_UNSERVED_NANOS) {
+            own.servedNanos = System.nanoTime();
+            for (InboundConnection inbound : List.copyOf(own.connections)) {
+                if (inbound.connection.isOpen()) {
+                    inbound.read();
+                    inbound.link.writable();
+                }
+            }
+        }
+    }
+
+    private void register() {
+        OfThread own = Objects.requireNonNullElseGet(OF_THREAD.get(), OfThread::new);
+        OF_THREAD.set(own);
+        own.connections.add(this);
+        if (!connection.isOpen()) {
+            unregister();
+        }
+    }
+
+    private void unregister() {
+        OfThread own = OF_THREAD.get();
+        if (own != null && own.connections.remove(this) && own.connections.isEmpty()) {
+            OF_THREAD.remove();
+        }
+    }
+
     private void listen() {
         // After a reset, the reader may not be notified otherwise.
-        connection.setCloseListener(closed -> link.end());
+        connection.setCloseListener(closed -> {
+            link.end();
+            onIoThread(this::unregister);
+        });
+        onIoThread(this::register);
         connection.getSinkChannel().setWriteListener(channel -> {
             channel.suspendWrites();
             link.writable();
