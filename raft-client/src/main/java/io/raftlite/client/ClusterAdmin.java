@@ -196,6 +196,11 @@ public final class ClusterAdmin {
         return Usage.fetch(cluster);
     }
 
+    /** Returns what each token uses of the nodes that respond. It is empty for the administrator of one group, and for nodes before release 1.8. */
+    public List<Usage.Token> usageOfTokens() {
+        return Usage.tokens(cluster);
+    }
+
     /** Returns the locks, elections and semaphores that {@link RaftClient#deletePrefix} would remove. The token must cover the prefix. */
     public List<Usage.Lock> locks(String prefix) {
         return Usage.locks(cluster, prefix);

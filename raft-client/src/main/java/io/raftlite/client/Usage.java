@@ -49,7 +49,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
      * @param watches those that wait for changes of keys
      * @param sessions those that the cluster remembers
      * @param addresses the addresses with the most connections, and how many each has
-     * @param reads how often keys were read there since its start, by their part up to the first slash
+     * @param reads how often keys were read or listed there since its start, by their part up to the first slash
      */
     public record Node(
             String name,
@@ -80,6 +80,15 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
      */
     public record Lock(String name, String holder, long token, List<String> waiting) {}
 
+    /**
+     * What the clients with one token use of a node, in all of its groups.
+     *
+     * @param requests their requests and batches since the node has started
+     * @param open those in flight, with their streams
+     * @param waitingPercent how much they use of their budget for watches and waiters
+     */
+    public record Token(String name, String node, long requests, long open, long waitingPercent) {}
+
     public Usage {
         nodes = List.copyOf(nodes);
         locks = List.copyOf(locks);
@@ -106,6 +115,24 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
                         ClientRequest.get(ApiRoute.KEYS, query).with(RequestOptions.of(Consistency.STALE)))
                 : cluster.call(ClientRequest.get(ApiRoute.KEYS, query)));
         return new Usage(nodes, locks, witness.map(NodeStatus::name).orElse(""));
+    }
+
+    static List<Token> tokens(AdminRequests cluster) {
+        List<Token> tokens = new ArrayList<>();
+        for (NodeStatus node : NodeStatuses.reachable(StatusCollector.status(cluster))) {
+            JsonObject clients = cluster.callIfSupported(
+                            node.url(), ClientRequest.get(ApiRoute.CLIENTS, "?details=true"))
+                    .orElseGet(JsonObject::new);
+            for (JsonObject one : Json.objects(clients, "tokens")) {
+                tokens.add(new Token(
+                        Json.string(one, "name"),
+                        node.name(),
+                        Json.number(one, "requests"),
+                        Json.number(one, "open"),
+                        Json.number(one, "waitingPercent")));
+            }
+        }
+        return List.copyOf(tokens);
     }
 
     @SuppressWarnings("try") // The watch works by being open.

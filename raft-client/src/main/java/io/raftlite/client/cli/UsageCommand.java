@@ -1,9 +1,11 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Usage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,9 +31,52 @@ final class UsageCommand extends Subcommand {
             description = "how long to count reads and changes, by the part of the key up to its first '/' [3s]")
     private Duration time = Duration.ofSeconds(3);
 
+    @Option(names = "--by-token", description = "show instead what each token uses of each node")
+    private boolean isByToken;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (isByToken) {
+            // The counts are those of whole nodes, so one group suffices.
+            return AllGroups.exist(context())
+                    ? AllGroups.run(
+                            context(),
+                            AllGroups.list(context()).all().stream()
+                                    .sorted(Comparator.comparing(group -> !group.isCatalog()))
+                                    .limit(1)
+                                    .map(Groups.Group::name)
+                                    .toList(),
+                            1,
+                            (group, one) -> measureTokens(one))
+                    : measureTokens(context());
+        }
         return AllGroups.run(context(), group -> !group.isCatalog(), CONCURRENCY, (group, one) -> measure(one));
+    }
+
+    private int measureTokens(CommandContext context) throws InterruptedException {
+        List<Usage.Token> before = context.admin().usageOfTokens();
+        Thread.sleep(time.toMillis());
+        List<Usage.Token> tokens = context.admin().usageOfTokens();
+        if (context.isJson()) {
+            record Tokens(List<Usage.Token> tokens) {}
+            context.printJson(new Tokens(tokens));
+            return ExitCode.DONE;
+        }
+        Table table = new Table("TOKEN", "NODE", "REQUESTS/S", "OPEN", "WAITING");
+        for (Usage.Token token : tokens) {
+            long earlier = before.stream()
+                    .filter(old -> old.name().equals(token.name()) && old.node().equals(token.node()))
+                    .mapToLong(Usage.Token::requests)
+                    .sum();
+            table.row(
+                    token.name(),
+                    token.node(),
+                    perSecond(Math.max(0, token.requests() - earlier)),
+                    token.open(),
+                    token.waitingPercent() + " %");
+        }
+        context.print(table);
+        return ExitCode.DONE;
     }
 
     private int measure(CommandContext context) throws InterruptedException {

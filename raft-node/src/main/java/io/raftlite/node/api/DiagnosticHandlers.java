@@ -8,6 +8,8 @@ import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
+import io.raftlite.node.http.PerClientLimit;
+import io.raftlite.node.http.WaitBudget;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.time.Instant;
@@ -60,7 +62,24 @@ final class DiagnosticHandlers {
                 .put("sessions", used.sessions())
                 .put("addresses", busiest)
                 .put("reads", reads)
+                .putIf(
+                        request.has(Parameter.DETAILS),
+                        "tokens",
+                        request.sender().rights().isAdminOfAllGroups() ? tokens() : List.of())
                 .response();
+    }
+
+    private static List<JsonBuilder> tokens() {
+        PerClientLimit requests = ConnectionLimit.ofProcess().requests();
+        return requests.totals().entrySet().stream()
+                .map(token -> new JsonBuilder()
+                        .put("name", token.getKey())
+                        .put("requests", token.getValue())
+                        .put("open", requests.count(token.getKey()))
+                        .put(
+                                "waitingPercent",
+                                Math.round(100 * WaitBudget.ofProcess().usedRatio(token.getKey()))))
+                .toList();
     }
 
     static CompletableFuture<ApiResponse> log(ApiRequest request) {

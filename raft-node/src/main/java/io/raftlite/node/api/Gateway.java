@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,9 +29,11 @@ import java.util.function.Supplier;
 public final class Gateway {
     /** Sends one query to the state machine. */
     @FunctionalInterface
-    interface QueryFunction {
+    public interface QueryFunction {
         CompletableFuture<Applied> apply(ByteBuffer query);
     }
+
+    private static final Semaphore ENCODERS = new Semaphore(3);
 
     private final ServedNode node;
     private final MembershipView members;
@@ -97,8 +100,22 @@ public final class Gateway {
      */
     public CompletableFuture<ApiResponse> query(
             ApiRequest request, ByteBuffer query, Function<Applied, ApiResponse> response) {
-        return query(request, reader -> reader.apply(query).thenApply(applied -> response.apply(requireMemory(applied))
-                .with(ApiResponse.INDEX, String.valueOf(applied.index()))));
+        return query(request, reader -> reader.apply(query).thenCompose(applied -> encode(applied, response)));
+    }
+
+    /**
+     * Creates the response to a query. A large one is encoded on another thread, because the state machine's has delivered the result. No
+     * budget counts the results that wait for that, so beyond a few, the state machine has to wait.
+     */
+    public CompletableFuture<ApiResponse> encode(Applied applied, Function<Applied, ApiResponse> response) {
+        Supplier<ApiResponse> encoded =
+                () -> response.apply(requireMemory(applied)).with(ApiResponse.INDEX, String.valueOf(applied.index()));
+        if (applied.result().remaining() <= ByteBudget.SMALL_BYTES || !ENCODERS.tryAcquire()) {
+            return completedFuture(encoded.get());
+        }
+        return completedFuture(encoded)
+                .thenApplyAsync(Supplier::get, node.background())
+                .whenComplete((done, failure) -> ENCODERS.release());
     }
 
     /** Without memory for the response, the query is refused; it can be repeated. */
@@ -114,7 +131,7 @@ public final class Gateway {
     }
 
     /** Runs all queries of {@code reading}. */
-    CompletableFuture<ApiResponse> query(
+    public CompletableFuture<ApiResponse> query(
             ApiRequest request, Function<QueryFunction, CompletableFuture<ApiResponse>> reading) {
         Consistency consistency = request.consistency();
         long minIndex = request.number(Parameter.MIN_INDEX, 0, 0, EntryId.MAX);

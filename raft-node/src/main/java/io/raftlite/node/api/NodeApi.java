@@ -66,7 +66,8 @@ public final class NodeApi implements HttpHandler {
                         Permission.ADMIN,
                         "GET",
                         ApiRoute.CLIENTS.path(),
-                        blocking(node, request -> DiagnosticHandlers.clients(node, request))),
+                        blocking(node, request -> DiagnosticHandlers.clients(node, request)),
+                        Parameter.DETAILS),
                 new Route(
                         Permission.ADMIN_ALL,
                         "GET",

@@ -22,6 +22,7 @@ public enum Parameter {
     KEYS("keys", Type.BOOLEAN),
     COUNT("count", Type.BOOLEAN),
     BINARY("binary", Type.BOOLEAN),
+    CHECK("check", Type.TEXT),
     WAIT("wait", Type.DURATION),
     FROM("from", Type.NUMBER),
     /** Usually a header, which wins over the query. */

@@ -27,8 +27,12 @@ public record Scan(String prefix, String after, int limit, Set<Option> options) 
         /** No values. */
         KEYS,
         /** No items, but their number, without a limit. */
-        COUNT
+        COUNT,
+        /** The page ends after a few values, and is empty if its first one is large. */
+        SHORT
     }
+
+    private static final int SHORT_BYTES = 32 << 10;
 
     public Scan {
         options = Set.copyOf(options);
@@ -37,6 +41,12 @@ public record Scan(String prefix, String after, int limit, Set<Option> options) 
     /** Reads one key. */
     public static Scan of(String key) {
         return new Scan(key, "", 1, Set.of(Option.EXACT));
+    }
+
+    public Scan with(Option option) {
+        Set<Option> more = EnumSet.of(option);
+        more.addAll(options);
+        return new Scan(prefix, after, limit, more);
     }
 
     public ByteBuffer encoded() {
@@ -77,7 +87,9 @@ public record Scan(String prefix, String after, int limit, Set<Option> options) 
             }
             Page.Item item = walk.folder.isEmpty() ? describe(found, keys, nowMillis) : Page.Item.folder(walk.folder);
             length += item.key().length() + item.value().length();
-            if (length > KeyValueMachine.MAX_LISTING_BYTES && !items.isEmpty()) {
+            if (options.contains(Option.SHORT)
+                    ? length > SHORT_BYTES
+                    : length > KeyValueMachine.MAX_LISTING_BYTES && !items.isEmpty()) {
                 return new Page(items, true, 0);
             }
             items.add(item);

@@ -41,12 +41,12 @@ final class KeyValueRoutes {
                         List.of(new Route(Permission.READ, "GET", ApiRoute.INDEX.path(), KeyValueRoutes::index)),
                         List.of(new Route(Permission.READ, "GET", ApiRoute.RIGHTS.path(), KeyValueRoutes::rights)),
                         new StoreHandlers(gateway, writes, machine::countRead).routes(),
-                        new ListingHandlers(gateway, machine.views()).routes(),
+                        new ListingHandlers(gateway, machine).routes(),
                         new RestoreHandlers(gateway, machine).routes(),
                         single.routes(),
                         new SubscriptionHandlers(gateway, single, watches).routes(),
                         new TransactionHandlers(writes).routes(),
-                        new LeaseHandlers(gateway, writes, machine.budgets()).routes(),
+                        new LeaseHandlers(gateway, writes, machine).routes(),
                         new LockHandlers(gateway, writes, watches).routes())
                 .flatMap(List::stream)
                 .toList();

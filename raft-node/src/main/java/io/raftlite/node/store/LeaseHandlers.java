@@ -1,7 +1,10 @@
 package io.raftlite.node.store;
 
+import io.raftlite.Status;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Timer;
 import io.raftlite.node.api.Gateway;
+import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBody;
@@ -9,12 +12,17 @@ import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Listing;
+import io.raftlite.node.kv.Page;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
+import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The routes for leases. All are idempotent: opening a lease that exists renews it. */
 final class LeaseHandlers {
@@ -34,17 +43,24 @@ final class LeaseHandlers {
     /** The maximum number of leases that one request opens. */
     private static final int MAX_OPENED = 1_000;
 
+    private static final int MAX_CHECKED = 16;
     private static final JsonBody.Lists OPENED = leases(MAX_OPENED, "opened");
     private static final JsonBody.Lists RENEWED = leases(LeaseCommand.MAX_RENEWED, "renewed");
 
     private final Gateway gateway;
     private final StoreWrites writes;
     private final LeaseQuotas clients;
+    private final RenewalCollector renewals;
 
-    LeaseHandlers(Gateway gateway, StoreWrites writes, StoreBudgets budgets) {
+    LeaseHandlers(Gateway gateway, StoreWrites writes, StoreMachine machine) {
         this.gateway = gateway;
         this.writes = writes;
-        this.clients = new LeaseQuotas(this::ask, gateway.members(), budgets.leases(), System::nanoTime);
+        this.clients =
+                new LeaseQuotas(this::ask, gateway.members(), machine.budgets().leases(), System::nanoTime);
+        this.renewals = new RenewalCollector(
+                command -> gateway.node().calls().execute("", command, new Origin.Anonymous()),
+                () -> machine.size().leases(),
+                (pause, task) -> Timer.OF_NODES.after(pause, gateway.node().background(), task));
         gateway.node().onceServed(clients::release);
     }
 
@@ -63,7 +79,13 @@ final class LeaseHandlers {
                         Parameter.IDLE,
                         Parameter.FORWARD),
                 new Route(Permission.WRITE, "POST", ApiRoute.LEASES.path(), this::open, Parameter.FORWARD),
-                new Route(Permission.WRITE, "POST", ApiRoute.RENEW_LEASES.path(), this::renew, Parameter.FORWARD),
+                new Route(
+                        Permission.WRITE,
+                        "POST",
+                        ApiRoute.RENEW_LEASES.path(),
+                        this::renew,
+                        Parameter.FORWARD,
+                        Parameter.CHECK),
                 new Route(Permission.WRITE, "DELETE", ApiRoute.LEASE.path(), this::end, Parameter.FORWARD));
     }
 
@@ -123,13 +145,52 @@ final class LeaseHandlers {
         if (leases.isEmpty()) {
             throw new IllegalArgumentException("there is no lease to renew; " + RENEW_FORM);
         }
-        return writes.write(request, LeaseCommand.renew(leases), applied -> {
-            Set<Long> expired = new HashSet<>(LeaseCommand.expired(applied.result()));
-            return new JsonBuilder()
+        Function<Applied, CompletableFuture<ApiResponse>> response = applied -> {
+            Set<Long> expired =
+                    new HashSet<>(LeaseCommand.expired(applied.result().duplicate()));
+            JsonBuilder json = new JsonBuilder()
                     .put("renewed", ids(leases, lease -> !expired.contains(lease)))
-                    .put("expired", ids(leases, expired::contains))
-                    .response();
-        });
+                    .put("expired", ids(leases, expired::contains));
+            return request.parameter(Parameter.CHECK)
+                    .map(keys -> check(request.sender().rights(), keys, applied.index())
+                            .thenApply(checked -> json.put("checked", checked)))
+                    .orElseGet(() -> CompletableFuture.completedFuture(json))
+                    .thenApply(JsonBuilder::response);
+        };
+        // An idempotency key belongs to an entry, so such a renewal needs its own.
+        return request.origin() instanceof Origin.Keyed
+                ? writes.writeThen(request, LeaseCommand.renew(leases), request.origin(), response)
+                : gateway.write(request, () -> renewals.renew(leases).thenCompose(response));
+    }
+
+    /**
+     * Confirms what a client would otherwise ask after each renewal: that the keys of its locks exist, and that it knows the members. A follower
+     * confirms no key, because the renewal must not wait until it has applied the entry.
+     */
+    private CompletableFuture<JsonBuilder> check(AccessRights rights, String keys, long index) {
+        Status status = gateway.node().status();
+        CompletableFuture<Stream<String>> existing = CompletableFuture.completedFuture(Stream.empty());
+        for (String key : Stream.of(keys.split(" ", -1))
+                .limit(status.isLeader() ? MAX_CHECKED : 0)
+                .toList()) {
+            if (!key.isEmpty() && rights.prefixes(TokenRole.READ).stream().anyMatch(key::startsWith)) {
+                existing = existing.thenCombine(
+                        exists(key, index),
+                        (before, exists) -> exists ? Stream.concat(before, Stream.of(key)) : before);
+            }
+        }
+        return existing.thenApply(found -> new JsonBuilder()
+                .put("keys", found.toList())
+                .put("configurationIndex", status.configurationIndex())
+                .put("leader", status.leader().value()));
+    }
+
+    private CompletableFuture<Boolean> exists(String key, long minIndex) {
+        return gateway.node()
+                .calls()
+                .read(Scan.of(key).with(Scan.Option.KEYS).encoded(), Consistency.STALE, minIndex)
+                .handle((found, failure) ->
+                        failure == null && !Page.decode(found.result()).items().isEmpty());
     }
 
     private static List<String> ids(List<Long> leases, Predicate<Long> wanted) {

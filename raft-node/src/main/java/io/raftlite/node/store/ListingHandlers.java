@@ -25,6 +25,7 @@ import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreView;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.replica.Consistency;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -45,11 +46,11 @@ final class ListingHandlers {
             COUNT, Scan.Option.COUNT);
 
     private final Gateway gateway;
-    private final ViewRequests views;
+    private final StoreMachine machine;
 
-    ListingHandlers(Gateway gateway, ViewRequests views) {
+    ListingHandlers(Gateway gateway, StoreMachine machine) {
         this.gateway = gateway;
-        this.views = views;
+        this.machine = machine;
     }
 
     List<Route> routes() {
@@ -82,7 +83,29 @@ final class ListingHandlers {
                         .map(Map.Entry::getValue)
                         .collect(Collectors.toSet()));
         StorePermissions.requireListing(request.sender().rights(), scan.prefix(), scan.after());
-        return gateway.query(request, scan.encoded(), applied -> listed(request, Page.decode(applied.result())));
+        // The search of "usage" for locks must not show up in its own counts.
+        if (!request.has(LEASED) || !scan.prefix().isEmpty()) {
+            machine.countRead(scan.prefix());
+        }
+        return gateway.query(
+                request,
+                reader -> reader.apply(scan.with(Scan.Option.SHORT).encoded()).thenCompose(first -> {
+                    Page page = Page.decode(first.result());
+                    return page.more() && page.items().size() < scan.limit()
+                            ? listLarge(request, scan, first.index())
+                            : gateway.encode(first, same -> listed(request, page));
+                }));
+    }
+
+    /** The short read had the consistency of the request, and so has any later state. So no listing waits for a quorum in its turn. */
+    private CompletableFuture<ApiResponse> listLarge(ApiRequest request, Scan scan, long minIndex) {
+        return machine.budgets()
+                .listings()
+                .run(request.sender().rights().client(), gateway.node().background(), () -> gateway.node()
+                        .calls()
+                        .read(scan.encoded(), Consistency.STALE, minIndex)
+                        .thenCompose(applied ->
+                                gateway.encode(applied, whole -> listed(request, Page.decode(whole.result())))));
     }
 
     /** The response repeats the options, because a node of release 1.5 ignores them, and lists everything. */
@@ -127,7 +150,7 @@ final class ListingHandlers {
     private void export(String prefix, OutputStream out) throws IOException {
         ViewRequests.Captured captured;
         try {
-            captured = views.capture(gateway.node().calls()::read).join();
+            captured = machine.views().capture(gateway.node().calls()::read).join();
         } catch (CompletionException failure) {
             throw Calls.reason(failure);
         }

@@ -22,6 +22,7 @@ public final class StoreBudgets {
 
     private final HistoryBudget history = HistoryBudget.ofHeap();
     private final WatchBudget watches = WatchBudget.ofHeap();
+    private final ListingQueue listings = new ListingQueue();
     private final Map<String, LeaseQuotas.Client> leases = new ConcurrentHashMap<>();
 
     /**
@@ -45,5 +46,9 @@ public final class StoreBudgets {
 
     WatchBudget watches() {
         return watches;
+    }
+
+    ListingQueue listings() {
+        return listings;
     }
 }

@@ -120,7 +120,7 @@ final class StoreMachine extends ForwardingMachine implements StoreReport, SelfR
         return views;
     }
 
-    /** Counts a read of one key that is no {@link Query#get}. */
+    /** Counts a listing, or a read of one key that is no {@link Query#get}. */
     void countRead(String key) {
         reads.count(StandardCharsets.UTF_8.encode(key));
     }

@@ -1,0 +1,72 @@
+package io.raftlite.node.store;
+
+import io.raftlite.node.kv.LeaseCommand;
+import io.raftlite.replica.Applied;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the renewals of many clients into one entry of the log, and so into one fsync at each member. How long the first one waits grows with
+ * the number of leases, so a few clients never wait. The delay is safe: a client counts its TTL from before its request. Thread-safe.
+ */
+final class RenewalCollector {
+    private static final int LEASES_PER_MILLI = 20;
+    private static final long MAX_PAUSE_MILLIS = 50;
+
+    private record Batch(List<Long> leases, CompletableFuture<Applied> result) {}
+
+    private final Function<ByteBuffer, CompletableFuture<Applied>> submit;
+    private final LongSupplier leaseCount;
+    private final BiConsumer<Duration, Runnable> later;
+    private @Nullable Batch open;
+
+    RenewalCollector(
+            Function<ByteBuffer, CompletableFuture<Applied>> submit,
+            LongSupplier leaseCount,
+            BiConsumer<Duration, Runnable> later) {
+        this.submit = submit;
+        this.leaseCount = leaseCount;
+        this.later = later;
+    }
+
+    /** Returns the result of the shared entry, which may name the leases of other clients too. */
+    CompletableFuture<Applied> renew(List<Long> leases) {
+        Batch batch;
+
+        synchronized (this) {
+            if (open != null && open.leases.size() + leases.size() <= LeaseCommand.MAX_RENEWED) {
+                open.leases.addAll(leases);
+                return open.result;
+            }
+            batch = new Batch(new ArrayList<>(leases), new CompletableFuture<>());
+            open = batch;
+        }
+        long pauseMillis = Math.min(MAX_PAUSE_MILLIS, leaseCount.getAsLong() / LEASES_PER_MILLI);
+        if (pauseMillis == 0) {
+            send(batch);
+        } else {
+            later.accept(Duration.ofMillis(pauseMillis), () -> send(batch));
+        }
+        return batch.result;
+    }
+
+    private void send(Batch batch) {
+        synchronized (this) {
+            open = batch.equals(open) ? null : open;
+        }
+        var unused = submit.apply(LeaseCommand.renew(batch.leases)).whenComplete((applied, failure) -> {
+            if (failure == null) {
+                batch.result.complete(applied);
+            } else {
+                batch.result.completeExceptionally(failure);
+            }
+        });
+    }
+}
