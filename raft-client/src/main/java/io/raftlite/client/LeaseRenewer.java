@@ -8,6 +8,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Timer;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.StoreTransaction;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +56,7 @@ final class LeaseRenewer {
     private boolean isOpening;
     private boolean isTimed;
     private long wakeNanos;
+    private Future<?> timer = CompletableFuture.completedFuture(null);
     private boolean isClosing;
 
     LeaseRenewer(ClientContext cluster) {
@@ -185,7 +188,9 @@ final class LeaseRenewer {
         if (!isTimed || at - wakeNanos < 0) {
             isTimed = true;
             wakeNanos = at;
-            cluster.caller().later(Math.max(0, inNanos), () -> check(at));
+            timer.cancel(false);
+            timer = Timer.OF_CLIENTS.schedule(
+                    Duration.ofNanos(inNanos), () -> cluster.caller().execute(() -> check(at)));
         }
     }
 
@@ -239,7 +244,15 @@ final class LeaseRenewer {
 
     private void renew(List<LeaseState> leases) {
         long begun = System.nanoTime();
-        requests.renew(leases, begun, (response, failure) -> renewed(leases, begun, response, failure));
+        requests.renew(
+                leases, requiredKeys(leases), begun, (response, failure) -> renewed(leases, begun, response, failure));
+    }
+
+    private synchronized List<String> requiredKeys(List<LeaseState> leases) {
+        return leases.stream()
+                .flatMap(lease -> lease.users.stream())
+                .flatMap(user -> user.requiredKeys().stream())
+                .toList();
     }
 
     private void renewed(
@@ -276,13 +289,17 @@ final class LeaseRenewer {
         if (!gone.isEmpty()) {
             lose(gone, reason);
         }
-        users.forEach(this::checkKeys);
+        Set<String> existing = response == null ? Set.of() : LeaseRequests.existing(response);
+        users.forEach((user, lease) -> checkKeys(user, lease, existing));
         completeOpened(leases);
     }
 
     /** Reads the keys that a user requires. A read that fails is repeated after the next renewal. */
-    private void checkKeys(Lease user, LeaseState lease) {
+    private void checkKeys(Lease user, LeaseState lease, Set<String> existing) {
         for (String key : user.requiredKeys()) {
+            if (existing.contains(key)) {
+                continue;
+            }
             var unused = requests.isDeleted(key, lease.ttl()).thenAccept(isDeleted -> {
                 if (isDeleted) {
                     onDeleted(key, user, lease);

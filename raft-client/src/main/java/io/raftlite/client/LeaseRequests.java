@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
@@ -10,26 +11,32 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Timer;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests that open, renew, check and end leases. {@link LeaseRenewer} decides when. */
 final class LeaseRequests {
-    /** A renewal that has failed, or has no response, is sent again after the TTL divided by this. */
+    /** A renewal that has failed is sent again after the TTL divided by this. */
     static final int RETRY_DIVISOR = 30;
 
-    /** The second request of a renewal gives each node the TTL divided by this. */
+    /** A renewal gives each node the TTL divided by this. A hedge that came sooner would double the load of a busy leader. */
     private static final int ATTEMPT_TIMEOUT_DIVISOR = 6;
 
     private static final Duration MAX_ATTEMPT = Duration.ofMinutes(1);
     private static final Duration MAX_HEDGE_DELAY = Duration.ofSeconds(3);
+    private static final int MAX_CHECKED_CHARACTERS = 512;
     private static final Duration END_PAUSE = Duration.ofMillis(500);
 
     /** The codes of a refusal by a proxy, and by the client's own full queue, which a retry skips. */
@@ -60,40 +67,66 @@ final class LeaseRequests {
      * Renews leases with a hedged request, because a slow node looks like a dead one. The first request waits for as long as its
      * response can save the leases. If it takes a while, a second one tries the nodes in quick succession.
      *
+     * @param keys the response may {@linkplain #existing confirm} some of them
      * @param outcome receives the first response or failure, and after a failure also a response to the other request
      */
     void renew(
-            List<LeaseState> leases, long begunNanos, BiConsumer<@Nullable NodeResponse, @Nullable Throwable> outcome) {
+            List<LeaseState> leases,
+            List<String> keys,
+            long begunNanos,
+            BiConsumer<@Nullable NodeResponse, @Nullable Throwable> outcome) {
         long leftNanos = Long.MAX_VALUE;
         Duration ttl = leases.get(0).ttl();
         for (LeaseState lease : leases) {
             leftNanos = Math.min(leftNanos, lease.leftNanos(begunNanos));
             ttl = Durations.min(ttl, lease.ttl());
         }
-        ClientRequest request =
-                ClientRequest.post(ApiRoute.RENEW_LEASES, ids(leases)).repeatable();
+        ClientRequest request = ClientRequest.post(ApiRoute.RENEW_LEASES, check(keys), ids(leases))
+                .repeatable();
         Deadline deadline = Deadline.in(Duration.ofNanos(leftNanos), begunNanos);
         Duration attempt = ttl.dividedBy(ATTEMPT_TIMEOUT_DIVISOR);
+        Optional<URI> first = cluster.endpoints().leader();
         AtomicBoolean hasOutcome = new AtomicBoolean();
         AtomicBoolean hasResponse = new AtomicBoolean();
         BiConsumer<@Nullable NodeResponse, @Nullable Throwable> report = (response, failure) -> {
+            if (response != null) {
+                JsonObject checked = Json.object(response.json(), "checked");
+                cluster.leader()
+                        .confirmMembers(
+                                response.from(),
+                                Json.number(checked, "configurationIndex"),
+                                Json.string(checked, "leader"));
+            }
             boolean isFirst = !hasOutcome.getAndSet(true);
             if (response == null ? isFirst : !hasResponse.getAndSet(true)) {
                 outcome.accept(response, failure);
             }
         };
-        cluster.caller()
-                .later(
-                        Durations.min(ttl.dividedBy(RETRY_DIVISOR), MAX_HEDGE_DELAY)
-                                .toNanos(),
-                        () -> {
-                            if (!hasOutcome.get()) {
-                                var unused = cluster.leader()
-                                        .sendSoon(request, deadline, attempt)
-                                        .whenComplete(report);
-                            }
-                        });
-        var unused = cluster.leader().send(request, deadline, MAX_ATTEMPT).whenComplete(report);
+        Future<?> hedge = Timer.OF_CLIENTS.schedule(
+                Durations.min(attempt, MAX_HEDGE_DELAY), () -> cluster.caller().execute(() -> {
+                    first.ifPresent(cluster.endpoints()::forget);
+                    var unused = cluster.leader()
+                            .sendSoon(request, deadline, attempt)
+                            .whenComplete(report);
+                }));
+        var unused = cluster.leader()
+                .send(request, deadline, MAX_ATTEMPT)
+                .whenComplete((response, failure) -> hedge.cancel(false))
+                .whenComplete(report);
+    }
+
+    /** A node before release 1.8 ignores the parameter. Many keys are better read in a batch. */
+    private static String check(List<String> keys) {
+        String text = StoreRequests.encode(
+                keys.stream().filter(StoreRequests::isPlain).collect(Collectors.joining(" ")));
+        return "?check=" + (text.length() <= MAX_CHECKED_CHARACTERS ? text : "");
+    }
+
+    /** Returns the keys that certainly existed after a renewal. */
+    static Set<String> existing(NodeResponse renewal) {
+        return Json.elements(Json.object(renewal.json(), "checked"), "keys")
+                .map(JsonElement::getAsString)
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether a key certainly does not exist. The reads of many plain keys share a batch. */

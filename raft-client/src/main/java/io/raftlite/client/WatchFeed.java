@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -56,9 +55,6 @@ import org.slf4j.LoggerFactory;
  */
 final class WatchFeed {
     private static final Logger logger = LoggerFactory.getLogger(WatchFeed.class);
-
-    /** The clients of a node that has stopped must not all reach the next one at once. */
-    private static final int JITTER_MILLIS = 250;
 
     private static final int MAX_INBOX_CHARACTERS = 1 << 20;
 
@@ -228,6 +224,10 @@ final class WatchFeed {
         return reason;
     }
 
+    boolean hasBegun() {
+        return latest != null;
+    }
+
     KeyRange range() {
         return range;
     }
@@ -318,8 +318,8 @@ final class WatchFeed {
     }
 
     /** The next stream pauses in place of its feeds, so that one request has them all. */
-    void onBroken(URI node, Throwable failure) {
-        Duration pause = onFailure(node + ": ", failure);
+    void onBroken(URI node, Throwable failure, Duration jitter) {
+        Duration pause = onFailure(node + ": ", failure).plus(jitter);
         join(() -> streams.subscribe(this, pause));
     }
 
@@ -391,7 +391,7 @@ final class WatchFeed {
     /** Like {@link #onFailure}. */
     private Duration refused(NodeResponse response) {
         String code = response.code();
-        boolean hasBegun = latest != null;
+        boolean hasBegun = hasBegun();
         boolean canResync = hasBegun || position <= 0;
         if (code.equals(ErrorCodes.CLUSTER_REPLACED) && !canResync) {
             incarnation.markReplaced();
@@ -441,8 +441,7 @@ final class WatchFeed {
         logger.debug("watch interrupted after={} reason={}", position, failure);
         reason = new Unavailable(
                 "no node could begin the watch in time: " + failure, ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
-        return policy().pause(failures++)
-                .plusMillis(latest == null ? 0 : ThreadLocalRandom.current().nextInt(JITTER_MILLIS));
+        return policy().pause(failures++);
     }
 
     private boolean take(Event event) {

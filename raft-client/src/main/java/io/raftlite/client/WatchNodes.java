@@ -50,6 +50,9 @@ final class WatchNodes {
     /** The nodes that have failed since a stream last began. They are tried again when all have failed. */
     private final Set<URI> failed = ConcurrentHashMap.newKeySet();
 
+    /** The shortest round trip to each node. A longer one says that the node is busy, not that it is far. */
+    private final Map<URI, Long> roundTripNanos = new ConcurrentHashMap<>();
+
     private volatile @Nullable Choice last;
 
     /** @param timeout how long a choice may take */
@@ -68,31 +71,43 @@ final class WatchNodes {
         last = null;
     }
 
-    /** Returns the node for a new stream; blocks. */
-    URI choose() {
+    /**
+     * Returns the node for a new stream; blocks.
+     *
+     * @param isResuming if true, no node is probed: all clients of a failed node come now, and each further request would slow down the others
+     */
+    URI choose(boolean isResuming) {
         Choice known = last;
         if (known != null && System.nanoTime() - known.nanos < FRESH_NANOS) {
             return known.node;
         }
         Deadline deadline = Deadline.in(timeout);
-        learnMembers(deadline);
+        boolean haveAllFailed = failed.containsAll(endpoints.all());
+        if (haveAllFailed) {
+            failed.forEach(endpoints::forget);
+        }
+        if (!isResuming || haveAllFailed) {
+            learnMembers(deadline);
+        }
         List<URI> untried =
                 ranked().stream().filter(node -> !failed.contains(node)).toList();
         if (untried.isEmpty()) {
             failed.clear();
             untried = ranked();
         }
-        URI node = untried.size() == 1
+        URI node = isResuming || untried.size() == 1
                 ? untried.get(0)
                 : nearest(untried, deadline).orElse(untried.get(0));
         last = new Choice(node, System.nanoTime());
         return node;
     }
 
-    /** Returns whether no other node would be tried before this one; blocks. A client that only watches learns of new members here. */
+    /** Returns whether a node is near, and first in the order; blocks. A client that only watches learns of new members here. */
     boolean isFavourite(URI node) {
         learnMembers(Deadline.in(timeout));
-        return ranked().get(0).equals(node);
+        List<URI> ranked = ranked();
+        return ranked.get(0).equals(node)
+                && (ranked.size() == 1 || roundTripNanos.getOrDefault(node, Long.MAX_VALUE) <= NEAR_NANOS);
     }
 
     /** Returns a node that is ready, and better than this one; blocks. */
@@ -135,11 +150,12 @@ final class WatchNodes {
         return leader.members().stream()
                 .filter(member -> member.url().equals(node))
                 .findFirst()
-                .map(member -> member.leader() ? Rank.LEADER : member.isVoter() ? Rank.FOLLOWER : Rank.LEARNER)
+                .map(member -> leader.leads(member) ? Rank.LEADER : member.isVoter() ? Rank.FOLLOWER : Rank.LEARNER)
                 .orElse(Rank.OTHER_ADDRESS);
     }
 
     private Optional<URI> nearest(List<URI> nodes, Deadline deadline) {
+        roundTripNanos.keySet().retainAll(endpoints.all());
         URI best = null;
         long bestNanos = Long.MAX_VALUE;
         for (URI node : nodes) {
@@ -169,7 +185,9 @@ final class WatchNodes {
                         .handle((response, failure) -> failure == null && response.isSuccess())
                         .join();
         // Only the first request finds out that an address is behind a firewall.
-        return isReady && rank(node) != Rank.FORWARDED ? System.nanoTime() - begunNanos : Long.MAX_VALUE;
+        return isReady && rank(node) != Rank.FORWARDED
+                ? roundTripNanos.merge(node, System.nanoTime() - begunNanos, Math::min)
+                : Long.MAX_VALUE;
     }
 
     private Duration probeTimeout(Deadline deadline) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +48,14 @@ final class WatchStream {
     private static final int MAX_REQUEST_CHARACTERS = 32 << 10;
 
     private static final int MAX_PER_REQUEST = 1_000;
+    private static final long MIN_JITTER_MILLIS = 100;
 
     private final WatchStreams streams;
     private final HttpCaller caller;
     private final boolean isSubscription;
+
+    /** The time over which the clients of this node spread their next requests if it fails. The node knows how many they are. */
+    private volatile long jitterMillis = MIN_JITTER_MILLIS;
 
     // Guarded by this object.
     private final Map<Long, WatchFeed> feeds = new LinkedHashMap<>();
@@ -182,7 +187,8 @@ final class WatchStream {
         open.reader.close();
         if (!hasEnded()) {
             streams.onBroken(open.node);
-            end(feed -> feed.onBroken(open.node, failure));
+            Duration jitter = Duration.ofMillis(ThreadLocalRandom.current().nextLong(jitterMillis));
+            end(feed -> feed.onBroken(open.node, failure, feed.hasBegun() ? jitter : Duration.ZERO));
         }
     }
 
@@ -209,6 +215,9 @@ final class WatchStream {
                         .orElseThrow(() -> new IOException("an event is not readable"));
         OptionalLong number = isSubscription ? Json.optionalNumber(json, "watch") : OptionalLong.of(1);
         long index = isSubscription ? Json.optionalNumber(json, "index").orElse(-1) : event.id();
+        Json.optionalNumber(json, "jitterMillis")
+                .ifPresent(millis ->
+                        jitterMillis = Math.max(MIN_JITTER_MILLIS, Math.min(millis, READ_TIMEOUT.toMillis())));
         if (json.has("subscription")) {
             onNamed(open.node, json);
         } else if (json.has("error")) {

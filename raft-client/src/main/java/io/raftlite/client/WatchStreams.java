@@ -3,12 +3,14 @@ package io.raftlite.client;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.http.Endpoints;
+import io.raftlite.common.Timer;
 import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -44,6 +46,9 @@ final class WatchStreams {
     /** A stream that takes no more watches, and gives its own to the next one. */
     private @Nullable WatchStream previous;
 
+    /** Ends the pause before the current stream. */
+    private CompletableFuture<Boolean> opening = new CompletableFuture<>();
+
     private long reviewNanos = nextReview();
 
     /** The reviews in a row that have found the stream at another node than the favourite. */
@@ -61,14 +66,19 @@ final class WatchStreams {
 
     /** Adds a feed to the stream. If there is none, it is opened after {@code pause}, with all feeds that have come by then. */
     synchronized WatchStream subscribe(WatchFeed feed, Duration pause) {
-        if (current != null && current.add(feed)) {
-            return current;
+        if (current == null || !current.add(feed)) {
+            WatchStream next = new WatchStream(this, /* isSubscription= */ true);
+            next.add(feed);
+            current = next;
+            opening = new CompletableFuture<>();
+            var unused = Timer.OF_CLIENTS
+                    .within(pause, opening, feed.hasBegun())
+                    .thenAcceptAsync(isResuming -> next.run(nodes.choose(isResuming)), leader.caller()::execute);
+        } else if (!feed.hasBegun()) {
+            // A caller waits for this feed, and must not wait for the jitter of the others.
+            opening.complete(false);
         }
-        WatchStream next = new WatchStream(this, /* isSubscription= */ true);
-        next.add(feed);
-        current = next;
-        leader.caller().later(pause.toNanos(), () -> next.run(nodes.choose()));
-        return next;
+        return current;
     }
 
     /** Opens a stream for one feed, at a node before release 1.8. */
@@ -96,7 +106,7 @@ final class WatchStreams {
 
     void onBroken(URI node) {
         nodes.onFailed(node);
-        endpoints.forget(node);
+        endpoints.leader().filter(node::equals).ifPresent(endpoints::forget);
     }
 
     /**
@@ -124,11 +134,11 @@ final class WatchStreams {
         }
     }
 
-    /** The favourite may be far away, full or down for good, so it is tried less and less often. */
+    /** The first review lets a new leader or a restarted node settle. The favourite may be far away, full or down for good, so it is tried less and less often. */
     private synchronized boolean mayMove(WatchStream stream, boolean isFavourite) {
         misplacedReviews = isFavourite ? 0 : misplacedReviews + 1;
         return stream == current
-                && !isFavourite
+                && misplacedReviews > 1
                 && (Integer.bitCount(misplacedReviews) == 1 || misplacedReviews % 16 == 0);
     }
 

@@ -9,11 +9,13 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -37,6 +39,9 @@ public final class LeaderCaller {
     private final AtomicBoolean isLearning;
     private final LeaderCaller group;
     private volatile List<Member> members = List.of();
+    private volatile long configurationIndex;
+    private volatile String leaderId = "";
+    private volatile long askedNanos = System.nanoTime();
     private final BoundedSendQueue.Sender sender = this::send;
 
     /**
@@ -78,6 +83,10 @@ public final class LeaderCaller {
     /** Returns the members as a node with a leader has last listed them. */
     public List<Member> members() {
         return group.members;
+    }
+
+    public boolean leads(Member member) {
+        return member.id().equals(group.leaderId);
     }
 
     public HttpCaller caller() {
@@ -139,9 +148,15 @@ public final class LeaderCaller {
      * leader may have been removed, and still know others.
      */
     private void learn(URI node) {
-        if (isLearning.getAndSet(true)) {
+        long now = System.nanoTime();
+        // During an election, every attempt of every client would add a request.
+        boolean isTooSoon = !members().isEmpty()
+                && now - group.askedNanos
+                        < Durations.min(timeout.dividedBy(4), MAX_LEARNING).toNanos();
+        if (isTooSoon || isLearning.getAndSet(true)) {
             return;
         }
+        group.askedNanos = now;
         var unused = learn(node, Durations.min(timeout, MAX_LEARNING))
                 .whenComplete((done, failure) -> isLearning.set(false));
     }
@@ -150,10 +165,25 @@ public final class LeaderCaller {
     public CompletableFuture<Void> learn(URI node, Duration limit) {
         // This route costs a node less than its status.
         return caller.get(node, ApiRoute.CLUSTER.path(), limit)
-                .thenAccept(response -> learn(MemberLists.of(response.json())));
+                .thenAccept(response ->
+                        learn(MemberLists.of(response.json()), Json.number(response.json(), "configurationIndex")));
     }
 
-    private void learn(Members membership) {
+    /** Takes the leader from a response. It asks for the members only if they have changed, so a new leader costs a fleet no further requests. */
+    public void confirmMembers(URI node, long index, String leaderId) {
+        Optional<URI> leader = members().stream()
+                .filter(member -> member.id().equals(leaderId))
+                .map(Member::url)
+                .findFirst();
+        if (index == group.configurationIndex && leader.isPresent()) {
+            group.leaderId = leaderId;
+            endpoints.confirm(leader.get());
+        } else if (endpoints.mayBeOutdated(System.nanoTime())) {
+            learn(node);
+        }
+    }
+
+    private void learn(Members membership, long index) {
         List<URI> urls = membership.all().stream().map(Member::url).toList();
         if (membership.leader().isEmpty()) {
             endpoints.add(urls);
@@ -162,6 +192,8 @@ public final class LeaderCaller {
             endpoints.leader().filter(caller.routes()::isSilent).ifPresent(endpoints::forget);
             endpoints.learn(urls);
             group.members = membership.all();
+            group.configurationIndex = index;
+            group.leaderId = membership.leader().orElseThrow().id();
         }
     }
 

@@ -21,6 +21,7 @@ import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -260,7 +261,10 @@ final class LeaderRequest implements Attempt.Reply {
                 endpoints.setLeader(response.from());
             }
             // That request would take the connection from the write that waits for this session.
-            if (endpoints.mayBeOutdated(begunNanos) && !request.opensSession()) {
+            // The response to a renewal may confirm the members by itself.
+            if (endpoints.mayBeOutdated(begunNanos)
+                    && !request.opensSession()
+                    && request.route() != ApiRoute.RENEW_LEASES) {
                 refreshMembers.accept(response.from());
             }
             result.complete(response);

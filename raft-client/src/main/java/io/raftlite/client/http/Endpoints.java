@@ -104,6 +104,15 @@ public final class Endpoints {
         hasFailed = false;
     }
 
+    /** Records that the learned members are still the present ones, and which of them leads. */
+    public synchronized void confirm(URI leading) {
+        learnedNanos = System.nanoTime();
+        hasFailed = false;
+        if (leader == null || !given.contains(leader)) {
+            setLeader(leading);
+        }
+    }
+
     /** Adds members according to a node that has no leader: it may have missed later changes. */
     public synchronized void add(List<URI> members) {
         all = with(all, members);

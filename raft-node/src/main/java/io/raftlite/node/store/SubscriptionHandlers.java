@@ -80,7 +80,8 @@ final class SubscriptionHandlers {
                                             .url(gateway.node().status().self()));
                     // No change of the client may overtake its first watches, so it learns the id after them.
                     wanted.forEach(watch -> apply(subscription, watch, now));
-                    stream.send(WatchChanges.bytes("data: " + first + "\n\n"));
+                    stream.queue(WatchChanges.bytes("data: " + first + "\n\n"));
+                    watches.flush(stream);
                 }));
     }
 
@@ -96,6 +97,7 @@ final class SubscriptionHandlers {
         }
         return whenApplied(wanted, now -> {
             wanted.forEach(watch -> apply(subscription, watch, now));
+            watches.flush(subscription.stream);
             return new JsonBuilder().put("index", now).response();
         });
     }

@@ -1,6 +1,7 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.ServerSentEventStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,9 @@ final class Watcher {
 
     /** A message up to this size is copied behind its number, because a second write would cost more. */
     private static final int MAX_COPIED_BYTES = 1 << 10;
+
+    private static final int JITTER_MILLIS_PER_STREAM = 10;
+    private static final int MAX_JITTER_MILLIS = 10_000;
 
     private final ServerSentEventStream stream;
     private final long number;
@@ -75,9 +79,12 @@ final class Watcher {
                 number == ALONE ? "id: " + index + "\n\n" : head(number) + "\"index\":" + index + "}\n\n"));
     }
 
-    /** Says that no watch of a subscription has another change up to an index. */
-    static ByteBuffer progressOfAll(long index) {
-        return WatchChanges.bytes("data: {\"index\":" + index + "}\n\n");
+    /** Says that no watch of a subscription has another change up to an index, and how long this many streams need to move to other nodes. */
+    static ByteBuffer progressOfAll(long index, int streams) {
+        JsonBuilder json = new JsonBuilder()
+                .put("index", index)
+                .put("jitterMillis", Math.min(MAX_JITTER_MILLIS, streams * JITTER_MILLIS_PER_STREAM));
+        return WatchChanges.bytes("data: " + json + "\n\n");
     }
 
     /** Returns the last event of a watch in a subscription. */

@@ -162,6 +162,7 @@ final class Watches implements ChangeHistory.Listener {
     void add(ServerSentEventStream stream, WatchScope scope, long from, boolean takesBinary) {
         open(stream, /* isSubscription= */ false);
         add(new Watcher(stream, Watcher.ALONE, scope, takesBinary, () -> {}), from);
+        flush(stream);
     }
 
     /** Begins a stream without watchers. */
@@ -193,7 +194,7 @@ final class Watches implements ChangeHistory.Listener {
     }
 
     /**
-     * Adds a watcher to its open stream, where it replaces one with the same number.
+     * Adds a watcher to its open stream, where it replaces one with the same number. It begins with the next {@link #flush(ServerSentEventStream)}.
      *
      * @param from the last index that the client knows, which this node has applied
      */
@@ -210,9 +211,13 @@ final class Watches implements ChangeHistory.Listener {
             client.watchers.put(watcher.number(), watcher);
             topics.open(watcher.scope()).watchers().add(watcher);
             watcher.queueProgress(from);
-            flush(List.of(client.stream));
             fallBehind(watcher, from);
         });
+    }
+
+    /** Writes the first events of all watchers that were added. */
+    void flush(ServerSentEventStream stream) {
+        run(() -> flush(List.of(stream)));
     }
 
     /** Ends a watch of a subscription, if it exists. */
@@ -485,7 +490,7 @@ final class Watches implements ChangeHistory.Listener {
     private void publishProgress() {
         publish();
         unconfirmed = 0;
-        ByteBuffer ofAll = Watcher.progressOfAll(publishedIndex);
+        ByteBuffer ofAll = Watcher.progressOfAll(publishedIndex, clients.size());
         for (Client client : clients.values()) {
             if (client.isSubscription() && client.behind.isEmpty()) {
                 client.stream.queue(ofAll);
