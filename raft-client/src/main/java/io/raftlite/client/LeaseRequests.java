@@ -31,8 +31,8 @@ final class LeaseRequests {
     /** A renewal that has failed is sent again after the TTL divided by this. */
     static final int RETRY_DIVISOR = 30;
 
-    /** A renewal gives each node the TTL divided by this. A hedge that came sooner would double the load of a busy leader. */
-    private static final int ATTEMPT_TIMEOUT_DIVISOR = 6;
+    /** The hedge of a renewal comes after the TTL divided by this, and gives each node twice as long. More haste would multiply the load of busy nodes. */
+    private static final int HEDGE_DIVISOR = 6;
 
     private static final Duration MAX_ATTEMPT = Duration.ofMinutes(1);
     private static final Duration MAX_HEDGE_DELAY = Duration.ofSeconds(3);
@@ -65,7 +65,7 @@ final class LeaseRequests {
 
     /**
      * Renews leases with a hedged request, because a slow node looks like a dead one. The first request waits for as long as its
-     * response can save the leases. If it takes a while, a second one tries the nodes in quick succession.
+     * response can save the leases. If it takes a while, a second one tries the other nodes.
      *
      * @param keys the response may {@linkplain #existing confirm} some of them
      * @param outcome receives the first response or failure, and after a failure also a response to the other request
@@ -84,8 +84,8 @@ final class LeaseRequests {
         ClientRequest request = ClientRequest.post(ApiRoute.RENEW_LEASES, check(keys), ids(leases))
                 .repeatable();
         Deadline deadline = Deadline.in(Duration.ofNanos(leftNanos), begunNanos);
-        Duration attempt = ttl.dividedBy(ATTEMPT_TIMEOUT_DIVISOR);
-        Optional<URI> first = cluster.endpoints().leader();
+        Duration hedgeDelay = Durations.min(ttl.dividedBy(HEDGE_DIVISOR), MAX_HEDGE_DELAY);
+        Optional<URI> first = cluster.endpoints().renewer();
         AtomicBoolean hasOutcome = new AtomicBoolean();
         AtomicBoolean hasResponse = new AtomicBoolean();
         BiConsumer<@Nullable NodeResponse, @Nullable Throwable> report = (response, failure) -> {
@@ -102,11 +102,11 @@ final class LeaseRequests {
                 outcome.accept(response, failure);
             }
         };
-        Future<?> hedge = Timer.OF_CLIENTS.schedule(
-                Durations.min(attempt, MAX_HEDGE_DELAY), () -> cluster.caller().execute(() -> {
+        Future<?> hedge =
+                Timer.OF_CLIENTS.schedule(hedgeDelay, () -> cluster.caller().execute(() -> {
                     first.ifPresent(cluster.endpoints()::forget);
                     var unused = cluster.leader()
-                            .sendSoon(request, deadline, attempt)
+                            .send(request, deadline, hedgeDelay.multipliedBy(2))
                             .whenComplete(report);
                 }));
         var unused = cluster.leader()

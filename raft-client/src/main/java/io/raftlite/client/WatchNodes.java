@@ -112,7 +112,12 @@ final class WatchNodes {
 
     /** Returns a node that is ready, and better than this one; blocks. */
     Optional<URI> betterThan(URI node) {
-        return nearest(ranked(), Deadline.in(timeout)).filter(best -> !best.equals(node));
+        List<URI> candidates = ranked();
+        if (roundTripNanos.getOrDefault(node, 0L) <= NEAR_NANOS && candidates.contains(node)) {
+            // No later one could win, and each probe may cost a TLS handshake.
+            candidates = candidates.subList(0, candidates.indexOf(node) + 1);
+        }
+        return nearest(candidates, Deadline.in(timeout)).filter(best -> !best.equals(node));
     }
 
     private void learnMembers(Deadline deadline) {

@@ -49,6 +49,7 @@ final class WatchStream {
 
     private static final int MAX_PER_REQUEST = 1_000;
     private static final long MIN_JITTER_MILLIS = 100;
+    private static final long MAX_JITTER_MILLIS = 30_000;
 
     private final WatchStreams streams;
     private final HttpCaller caller;
@@ -216,8 +217,7 @@ final class WatchStream {
         OptionalLong number = isSubscription ? Json.optionalNumber(json, "watch") : OptionalLong.of(1);
         long index = isSubscription ? Json.optionalNumber(json, "index").orElse(-1) : event.id();
         Json.optionalNumber(json, "jitterMillis")
-                .ifPresent(millis ->
-                        jitterMillis = Math.max(MIN_JITTER_MILLIS, Math.min(millis, READ_TIMEOUT.toMillis())));
+                .ifPresent(millis -> jitterMillis = Math.max(MIN_JITTER_MILLIS, Math.min(millis, MAX_JITTER_MILLIS)));
         if (json.has("subscription")) {
             onNamed(open.node, json);
         } else if (json.has("error")) {
@@ -228,7 +228,7 @@ final class WatchStream {
         } else if (index >= 0) {
             List<JsonObject> changes = Json.objects(json, "changes");
             if (changes.isEmpty() && (number.isEmpty() || !isSubscription)) {
-                streams.onProgress(this, open.node);
+                streams.onProgress(this, open.node, jitterMillis);
             }
             return offer(
                     number,

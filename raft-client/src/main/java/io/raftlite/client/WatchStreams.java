@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchStreams {
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int REVIEW_SLOT_MILLIS = 200;
 
     /** The streams of a client's groups, for as long as a handle or a watch uses them. */
     static final class ByGroup {
@@ -123,8 +124,10 @@ final class WatchStreams {
     }
 
     /** From time to time, moves the stream to a better node. Its positions are recent now, so a restarted node has their history too. */
-    synchronized void onProgress(WatchStream stream, URI node) {
-        if (System.nanoTime() - reviewNanos >= 0) {
+    synchronized void onProgress(WatchStream stream, URI node, long jitterMillis) {
+        // The more streams a node has, the fewer of them take their turn, so that only a few move in each second.
+        if (System.nanoTime() - reviewNanos >= 0
+                && ThreadLocalRandom.current().nextLong(jitterMillis) < REVIEW_SLOT_MILLIS) {
             reviewNanos = nextReview();
             leader.caller().execute(() -> {
                 if (mayMove(stream, nodes.isFavourite(node))) {

@@ -128,11 +128,6 @@ public final class LeaderCaller {
         return caller.poll(node, request, attemptTimeout.plus(wait));
     }
 
-    /** Sends an urgent request; a node that takes longer than {@code attempt} is given up. */
-    public CompletableFuture<NodeResponse> sendSoon(ClientRequest request, Deadline deadline, Duration attempt) {
-        return send(request, deadline, Durations.min(attempt, attemptTimeout));
-    }
-
     /** Sends a request to this node only. */
     public CompletableFuture<NodeResponse> sendTo(URI node, ClientRequest request) {
         Endpoints one = new Endpoints(List.of(node));

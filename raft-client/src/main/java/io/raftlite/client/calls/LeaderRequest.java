@@ -133,6 +133,11 @@ final class LeaderRequest implements Attempt.Reply {
         this.deadline = deadline;
         this.attemptTimeout = attemptTimeout;
         this.refreshMembers = refreshMembers;
+        this.forwarding = isRenewal();
+    }
+
+    private boolean isRenewal() {
+        return request.route() == ApiRoute.RENEW_LEASES;
     }
 
     /** Sends the request. The response is a success; the future may fail with a {@link RaftClientException}. */
@@ -142,7 +147,7 @@ final class LeaderRequest implements Attempt.Reply {
     }
 
     private Optional<URI> preferredNode() {
-        return isStaleRead ? endpoints.staleReader() : endpoints.leader();
+        return isStaleRead ? endpoints.staleReader() : isRenewal() ? endpoints.renewer() : endpoints.leader();
     }
 
     private void attempt() {
@@ -173,6 +178,10 @@ final class LeaderRequest implements Attempt.Reply {
 
     /** Returns the next endpoint, and not the last one again if there are others. */
     private URI nextEndpoint() {
+        if (next == 0 && isRenewal()) {
+            // The clients of a failed node spread over the others.
+            next = endpoints.anyGiven();
+        }
         List<URI> all = endpoints.all();
         URI node = all.get(next++ % all.size());
         return node.equals(currentNode) && all.size() > 1 ? all.get(next++ % all.size()) : node;
@@ -257,14 +266,14 @@ final class LeaderRequest implements Attempt.Reply {
         if (request.isCommand() ? response.isSuccess() && response.done().isPresent() : response.isFromNode()) {
             if (isStaleRead) {
                 endpoints.setStaleReader(response.from());
+            } else if (isRenewal()) {
+                endpoints.setRenewer(response.from());
             } else if (!forwarding) {
                 endpoints.setLeader(response.from());
             }
             // That request would take the connection from the write that waits for this session.
             // The response to a renewal may confirm the members by itself.
-            if (endpoints.mayBeOutdated(begunNanos)
-                    && !request.opensSession()
-                    && request.route() != ApiRoute.RENEW_LEASES) {
+            if (endpoints.mayBeOutdated(begunNanos) && !request.opensSession() && !isRenewal()) {
                 refreshMembers.accept(response.from());
             }
             result.complete(response);
@@ -327,7 +336,8 @@ final class LeaderRequest implements Attempt.Reply {
         if (problem.isNotApplied() && !problem.code().equals(ErrorCodes.OVERLOADED)) {
             leaderWaitNanos = Math.max(leaderWaitNanos, System.nanoTime() - begunNanos);
         }
-        if (step != Step.RETRY_LATER) {
+        // Any node takes a renewal, so it need not wait for a busy one.
+        if (step != Step.RETRY_LATER || isRenewal()) {
             endpoints.forget(node);
         }
         proceed(step, node + ": " + problem.detail(), problem.hint());

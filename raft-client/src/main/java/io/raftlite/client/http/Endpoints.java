@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The addresses of the nodes: the configured endpoints, the members learned from them, and the leader. */
@@ -30,6 +32,8 @@ public final class Endpoints {
     private @Nullable URI leader;
     private @Nullable URI staleReader;
     private long staleReaderNanos;
+    private @Nullable URI renewer;
+    private @Nullable URI lastFailed;
     private volatile boolean hasFailed = true;
     private volatile long learnedNanos = System.nanoTime();
     private volatile @Nullable Refusal lastRefusal;
@@ -174,6 +178,28 @@ public final class Endpoints {
         }
     }
 
+    /**
+     * Returns the node that takes renewals: the last one that did, whether it still leads or not. If they followed the leader, all clients would
+     * need a new connection at once, with a TLS handshake.
+     */
+    public synchronized Optional<URI> renewer() {
+        return Optional.ofNullable(renewer).or(this::leader);
+    }
+
+    public synchronized void setRenewer(URI node) {
+        renewer = node;
+    }
+
+    /** Returns the position in {@link #all} of a random given endpoint that has not failed last; without one, of the first learned. */
+    public synchronized int anyGiven() {
+        int[] others = IntStream.range(0, given.size())
+                .filter(i -> !given.get(i).equals(lastFailed))
+                .toArray();
+        return others.length == 0
+                ? given.size()
+                : others[ThreadLocalRandom.current().nextInt(others.length)];
+    }
+
     /** Records a problem after which a request is tried again, so that a caller who stops waiting can report it. */
     public void onRefusal(NodeResponse.Problem problem) {
         lastRefusal = new Refusal(problem, System.nanoTime());
@@ -190,6 +216,10 @@ public final class Endpoints {
     /** Records that a node has failed or does not lead, and forgets the leader if that is the same. */
     public synchronized void forget(URI node) {
         hasFailed = true;
+        lastFailed = node;
+        if (node.equals(renewer)) {
+            renewer = null;
+        }
         if (node.equals(staleReader)) {
             staleReader = null;
         }

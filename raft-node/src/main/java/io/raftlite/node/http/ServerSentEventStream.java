@@ -103,6 +103,10 @@ public final class ServerSentEventStream {
         return isOld;
     }
 
+    public boolean isEncrypted() {
+        return exchange.isSecure();
+    }
+
     /** Returns whether the client no longer reads, or the stream was closed. */
     public boolean isOver() {
         return isOver;

@@ -44,6 +44,10 @@ final class LeaseHandlers {
     private static final int MAX_OPENED = 1_000;
 
     private static final int MAX_CHECKED = 16;
+
+    /** A follower that lags must not delay a renewal for its check. */
+    private static final Duration MAX_CHECK = Duration.ofMillis(250);
+
     private static final JsonBody.Lists OPENED = leases(MAX_OPENED, "opened");
     private static final JsonBody.Lists RENEWED = leases(LeaseCommand.MAX_RENEWED, "renewed");
 
@@ -164,15 +168,12 @@ final class LeaseHandlers {
     }
 
     /**
-     * Confirms what a client would otherwise ask after each renewal: that the keys of its locks exist, and that it knows the members. A follower
-     * confirms no key, because the renewal must not wait until it has applied the entry.
+     * Confirms what a client would otherwise ask after each renewal: that the keys of its locks exist, and that it knows the members.
      */
     private CompletableFuture<JsonBuilder> check(AccessRights rights, String keys, long index) {
         Status status = gateway.node().status();
         CompletableFuture<Stream<String>> existing = CompletableFuture.completedFuture(Stream.empty());
-        for (String key : Stream.of(keys.split(" ", -1))
-                .limit(status.isLeader() ? MAX_CHECKED : 0)
-                .toList()) {
+        for (String key : Stream.of(keys.split(" ", -1)).limit(MAX_CHECKED).toList()) {
             if (!key.isEmpty() && rights.prefixes(TokenRole.READ).stream().anyMatch(key::startsWith)) {
                 existing = existing.thenCombine(
                         exists(key, index),
@@ -186,11 +187,13 @@ final class LeaseHandlers {
     }
 
     private CompletableFuture<Boolean> exists(String key, long minIndex) {
-        return gateway.node()
+        CompletableFuture<Boolean> exists = gateway.node()
                 .calls()
                 .read(Scan.of(key).with(Scan.Option.KEYS).encoded(), Consistency.STALE, minIndex)
                 .handle((found, failure) ->
                         failure == null && !Page.decode(found.result()).items().isEmpty());
+        return Timer.OF_NODES.completeAfter(
+                MAX_CHECK, exists, () -> false, gateway.node().background());
     }
 
     private static List<String> ids(List<Long> leases, Predicate<Long> wanted) {

@@ -5,6 +5,7 @@ import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.ServerSentEventStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 
 /**
  * One watch on a stream of events. It only queues its messages; {@link Watches} has them written, and is the only thread that uses it. A watch with a stream of
@@ -19,8 +20,11 @@ final class Watcher {
     /** A message up to this size is copied behind its number, because a second write would cost more. */
     private static final int MAX_COPIED_BYTES = 1 << 10;
 
-    private static final int JITTER_MILLIS_PER_STREAM = 10;
-    private static final int MAX_JITTER_MILLIS = 10_000;
+    /** A new stream costs a node that has just started some milliseconds, and its TLS handshake more. Renewals must get through beside them. */
+    private static final int JITTER_MILLIS = 10;
+
+    private static final int TLS_JITTER_MILLIS = 40;
+    private static final int MAX_JITTER_MILLIS = 20_000;
 
     private final ServerSentEventStream stream;
     private final long number;
@@ -79,11 +83,13 @@ final class Watcher {
                 number == ALONE ? "id: " + index + "\n\n" : head(number) + "\"index\":" + index + "}\n\n"));
     }
 
-    /** Says that no watch of a subscription has another change up to an index, and how long this many streams need to move to other nodes. */
-    static ByteBuffer progressOfAll(long index, int streams) {
-        JsonBuilder json = new JsonBuilder()
-                .put("index", index)
-                .put("jitterMillis", Math.min(MAX_JITTER_MILLIS, streams * JITTER_MILLIS_PER_STREAM));
+    /** Says that no watch of a subscription has another change up to an index, and how long these streams need to move to other nodes. */
+    static ByteBuffer progressOfAll(long index, Collection<ServerSentEventStream> streams) {
+        int millis = streams.stream()
+                .mapToInt(stream -> stream.isEncrypted() ? TLS_JITTER_MILLIS : JITTER_MILLIS)
+                .sum();
+        JsonBuilder json =
+                new JsonBuilder().put("index", index).put("jitterMillis", Math.min(MAX_JITTER_MILLIS, millis));
         return WatchChanges.bytes("data: " + json + "\n\n");
     }
 

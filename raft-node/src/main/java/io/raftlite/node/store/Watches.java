@@ -490,7 +490,7 @@ final class Watches implements ChangeHistory.Listener {
     private void publishProgress() {
         publish();
         unconfirmed = 0;
-        ByteBuffer ofAll = Watcher.progressOfAll(publishedIndex, clients.size());
+        ByteBuffer ofAll = Watcher.progressOfAll(publishedIndex, clients.keySet());
         for (Client client : clients.values()) {
             if (client.isSubscription() && client.behind.isEmpty()) {
                 client.stream.queue(ofAll);
