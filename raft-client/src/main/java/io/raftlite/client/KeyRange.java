@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ErrorCodes;
 
 /**
  * The keys that a watch covers.
@@ -11,11 +12,20 @@ import io.raftlite.protocol.ApiRoute;
  * @param text a key, or the prefix of keys
  */
 record KeyRange(boolean isPrefix, String text) {
+    private static final long MAX_INDEX = (1L << 53) - 1;
+
+    /** The keys are read with a URL, which cannot be longer. */
+    private static final int MAX_CHARACTERS = 16 << 10;
+
     KeyRange {
         if (isPrefix) {
             StoreRequests.requireText("prefix", text);
         } else {
             StoreRequests.requireKey(text);
+        }
+        if (text.length() > MAX_CHARACTERS) {
+            throw new RaftClientException.Refused(
+                    "the key or prefix is too long for a watch", ErrorCodes.TOO_LARGE, "watch a shorter prefix");
         }
     }
 
@@ -32,7 +42,9 @@ record KeyRange(boolean isPrefix, String text) {
         JsonObject json = Json.of(field(), text);
         json.addProperty("watch", number);
         if (after.index() >= 0) {
-            json.addProperty("from", after.index());
+
+            // A larger number would make the node refuse all watches of the request.
+            json.addProperty("from", Math.min(after.index(), MAX_INDEX));
         }
         if (after.incarnation().isKnown()) {
             json.addProperty("incarnation", after.incarnation().disks());

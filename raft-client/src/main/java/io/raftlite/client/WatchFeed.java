@@ -57,6 +57,7 @@ final class WatchFeed {
     private static final Logger logger = LoggerFactory.getLogger(WatchFeed.class);
 
     private static final int MAX_INBOX_CHARACTERS = 1 << 20;
+    private static final long SLOW_NANOS = 500_000;
 
     /**
      * The changes up to an index; without any, it reports progress.
@@ -120,6 +121,9 @@ final class WatchFeed {
 
     /** Whether the keys must be read when the next stream begins. */
     private volatile boolean mustRead;
+
+    /** Whether the last event took so long that the next must not run on the thread of the stream. */
+    private volatile boolean isSlow;
 
     /** Whether the differences that a read of all keys finds are reported to the listeners. */
     private boolean reportsDifferences;
@@ -268,7 +272,7 @@ final class WatchFeed {
             }
             isDraining = true;
         }
-        if (mustRead) {
+        if (mustRead || isSlow) {
             cluster.caller().execute(this::work);
         } else {
             work();
@@ -485,11 +489,17 @@ final class WatchFeed {
         all.forEach(watch -> watch.take(update));
         if (hasTooMany && !isShared) {
             // The feed waits for the listener, or the last change of every key would pile up here.
+            isSlow = true;
             all.forEach(Watch::deliver);
             return true;
         }
-        return callbacks()
+        long begunNanos = System.nanoTime();
+        boolean continues = callbacks()
                 .run(all.stream().<Runnable>map(watch -> watch::deliver).toList(), this::work);
+        if (!changes.isEmpty()) {
+            isSlow = System.nanoTime() - begunNanos > SLOW_NANOS;
+        }
+        return continues;
     }
 
     /** Reads all keys, and adds the differences if they are reported. The first read reports each page at once. */

@@ -134,7 +134,7 @@ final class WatchStream {
         numbers.clear();
     }
 
-    private synchronized boolean hasEnded() {
+    synchronized boolean hasEnded() {
         return hasEnded;
     }
 
@@ -166,7 +166,10 @@ final class WatchStream {
         KnownIncarnation incarnation =
                 only == null ? new KnownIncarnation() : only.position().incarnation();
         ClientRequest request = only == null
-                ? ClientRequest.post(ApiRoute.SUBSCRIPTIONS, takeUnsent(new ArrayList<>()))
+                ? ClientRequest.post(
+                        ApiRoute.SUBSCRIPTIONS,
+                        feeds.values().stream().anyMatch(WatchFeed::hasBegun) ? "?resume=true" : "",
+                        takeUnsent(new ArrayList<>()))
                 : only.range().watch(only.position().index());
         connection = new Connection(node, new SseReader(caller, node, request, incarnation, READ_TIMEOUT), incarnation);
         return connection;

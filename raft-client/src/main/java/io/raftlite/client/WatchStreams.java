@@ -47,6 +47,9 @@ final class WatchStreams {
     /** A stream that takes no more watches, and gives its own to the next one. */
     private @Nullable WatchStream previous;
 
+    /** A stream whose node had no room for another watch. It is tried again when its successor has ended or was refused. */
+    private @Nullable WatchStream full;
+
     /** Ends the pause before the current stream. */
     private CompletableFuture<Boolean> opening = new CompletableFuture<>();
 
@@ -67,6 +70,10 @@ final class WatchStreams {
 
     /** Adds a feed to the stream. If there is none, it is opened after {@code pause}, with all feeds that have come by then. */
     synchronized WatchStream subscribe(WatchFeed feed, Duration pause) {
+        if (full != null && current != null && current.hasEnded()) {
+            current = full;
+            full = null;
+        }
         if (current == null || !current.add(feed)) {
             WatchStream next = new WatchStream(this, /* isSubscription= */ true);
             next.add(feed);
@@ -92,7 +99,7 @@ final class WatchStreams {
 
     synchronized void onBegun(WatchStream stream) {
         nodes.onBegun();
-        if (stream.isSubscription()) {
+        if (stream.isSubscription() && !stream.hasEnded()) {
             Stream.of(current, previous)
                     .filter(old -> old != null && old != stream)
                     .forEach(WatchStream::handOver);
@@ -120,6 +127,7 @@ final class WatchStreams {
             nodes.onFailed(node);
             current = null;
             previous = keepsOthers ? null : stream;
+            full = keepsOthers ? stream : full;
         }
     }
 

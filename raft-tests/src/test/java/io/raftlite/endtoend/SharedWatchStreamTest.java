@@ -44,8 +44,9 @@ class SharedWatchStreamTest {
             assertThat(seen.take()).isEqualTo("slow/0");
             IntStream.rangeClosed(1, 4)
                     .forEach(i -> client.set("slow/" + i, "x".repeat(600_000)).join());
-            assertThatThrownBy(() -> client.watch("k0", 1_000_000, change -> {}))
-                    .isInstanceOf(RaftClientException.Refused.class);
+            assertThatThrownBy(() -> client.watch("k0", Long.MAX_VALUE, change -> {}))
+                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
+                            .isEqualTo("history-gone"));
             watches.get(1).close();
             client.set("k1", "1").join();
             client.set("k0", "1").join();

@@ -139,7 +139,9 @@ public final class ApiDispatcher implements HttpHandler {
                             + " requests open at this node, which is the limit for one name");
         }
         if (WATCH_PATHS.contains(route.path())) {
-            Exchanges.whenComplete(exchange, WaitBudget.ofProcess().admit(client)::close);
+            boolean isResuming = route.parameters().contains(Parameter.RESUME)
+                    && exchange.getQueryString().contains(Parameter.RESUME + "=true");
+            Exchanges.whenComplete(exchange, WaitBudget.ofProcess().admit(client, isResuming)::close);
         }
     }
 

@@ -23,6 +23,7 @@ public enum Parameter {
     COUNT("count", Type.BOOLEAN),
     BINARY("binary", Type.BOOLEAN),
     CHECK("check", Type.TEXT),
+    RESUME("resume", Type.BOOLEAN),
     WAIT("wait", Type.DURATION),
     FROM("from", Type.NUMBER),
     /** Usually a header, which wins over the query. */

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * batch streams. The rest of the connections, and of each token's requests, is left to renewals, writes, metrics and the operator.
  *
  * <pre>
- *   0 %                 50 %                  90 %               95 %    100 %
- *   | a batch stream     | a request that waits | a further watch  | others |    is admitted up to here
+ *   0 %            50 %                   90 %              92 %               95 %    100 %
+ *   | a batch stream | a request that waits | a further watch | one that resumes | others |    is admitted up to here
  * </pre>
  *
  * <p>The unit is bytes of heap, because a further watch of a subscription takes only a part of what a connection takes. Thread-safe.
@@ -23,7 +23,10 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class WaitBudget {
     private static final int STREAM_PERCENT = 50;
     private static final int WAITER_PERCENT = 90;
-    private static final int WATCH_PERCENT = 95;
+    private static final int WATCH_PERCENT = 92;
+
+    /** A client whose stream has ended must not lose its place to newcomers. */
+    private static final int RESUME_PERCENT = 95;
 
     /** A batch stream that was used more recently may have a batch on the way, whose outcome its client could not know. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -82,12 +85,17 @@ public final class WaitBudget {
      * @throws ProblemException with {@link Problem#OVERLOADED}
      */
     public Slot admit(String client) {
-        return admit(new Slot(client, connections.connectionBytes(), true), WAITER_PERCENT);
+        return admit(client, /* isResuming= */ false);
+    }
+
+    Slot admit(String client, boolean isResuming) {
+        return admit(
+                new Slot(client, connections.connectionBytes(), true), isResuming ? RESUME_PERCENT : WAITER_PERCENT);
     }
 
     /** Like {@link #admit(String)}, for a watch on a connection that is admitted already. */
-    public Slot admitWatch(String client, int bytes) {
-        return admit(new Slot(client, bytes, false), WATCH_PERCENT);
+    public Slot admitWatch(String client, int bytes, boolean isResuming) {
+        return admit(new Slot(client, bytes, false), isResuming ? RESUME_PERCENT : WATCH_PERCENT);
     }
 
     private Slot admit(Slot slot, int percent) {

@@ -61,12 +61,14 @@ final class RenewalCollector {
         synchronized (this) {
             open = batch.equals(open) ? null : open;
         }
-        var unused = submit.apply(LeaseCommand.renew(batch.leases)).whenComplete((applied, failure) -> {
-            if (failure == null) {
-                batch.result.complete(applied);
-            } else {
-                batch.result.completeExceptionally(failure);
-            }
-        });
+        var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))
+                .thenCompose(submit)
+                .whenComplete((applied, failure) -> {
+                    if (failure == null) {
+                        batch.result.complete(applied);
+                    } else {
+                        batch.result.completeExceptionally(failure);
+                    }
+                });
     }
 }

@@ -6,6 +6,7 @@ import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.JsonBuilder;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
@@ -57,7 +58,7 @@ final class SubscriptionHandlers {
 
     List<Route> routes() {
         return List.of(
-                new Route(Permission.READ, "POST", ApiRoute.SUBSCRIPTIONS.path(), this::subscribe),
+                new Route(Permission.READ, "POST", ApiRoute.SUBSCRIPTIONS.path(), this::subscribe, Parameter.RESUME),
                 new Route(Permission.READ, "POST", ApiRoute.SUBSCRIPTION.path(), this::change));
     }
 
@@ -153,7 +154,8 @@ final class SubscriptionHandlers {
                 WaitBudget.Slot slot = WaitBudget.ofProcess()
                         .admitWatch(
                                 subscription.rights.client(),
-                                Watcher.BYTES + 2 * scope.text().length());
+                                Watcher.BYTES + 2 * scope.text().length(),
+                                watch.has("from"));
                 watches.add(
                         new Watcher(subscription.stream, watch.requireNumber("watch"), scope, true, slot::close), from);
             }

@@ -47,12 +47,15 @@ class WaitBudgetTest {
     }
 
     @Test
-    void an_admitted_stream_of_a_full_node_still_gets_some_watches() {
+    void a_full_node_still_takes_some_further_watches_and_then_those_that_resume() {
         admit("", 90);
 
-        budget.admitWatch("", 5 * (int) MemoryPlan.CONNECTION_BYTES);
+        budget.admitWatch("", 2 * (int) MemoryPlan.CONNECTION_BYTES, false);
 
-        assertThatThrownBy(() -> budget.admitWatch("", 1)).isInstanceOf(ProblemException.class);
+        assertThatThrownBy(() -> budget.admitWatch("", 1, false)).isInstanceOf(ProblemException.class);
+        budget.admit("", /* isResuming= */ true);
+        budget.admitWatch("", 1, /* isResuming= */ true);
+        assertThat(budget.refusals()).isOne();
     }
 
     @Test

@@ -50,4 +50,16 @@ class RenewalCollectorTest {
                 .containsExactly(List.of(2L), List.of(2L), List.of());
         assertThat(collector.renew(List.of(1L))).isNotDone();
     }
+
+    @Test
+    void a_renewal_fails_if_its_entry_cannot_be_submitted() {
+        RenewalCollector collector = new RenewalCollector(
+                command -> {
+                    throw new IllegalStateException();
+                },
+                () -> 1_000,
+                (pause, task) -> task.run());
+
+        assertThat(collector.renew(List.of(1L))).isCompletedExceptionally();
+    }
 }
