@@ -26,7 +26,9 @@ import io.raftlite.protocol.ErrorCodes;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +107,7 @@ final class LeaderRequest implements Attempt.Reply {
     private boolean isStaleRead;
 
     private boolean forwarding;
+    private Iterator<URI> untried = Collections.emptyIterator();
     private int next;
     private int tried;
     private int hops;
@@ -178,9 +181,10 @@ final class LeaderRequest implements Attempt.Reply {
 
     /** Returns the next endpoint, and not the last one again if there are others. */
     private URI nextEndpoint() {
-        if (next == 0 && isRenewal()) {
+        if (isRenewal()) {
             // The clients of a failed node spread over the others.
-            next = endpoints.anyGiven();
+            untried = untried.hasNext() ? untried : endpoints.shuffled().iterator();
+            return untried.next();
         }
         List<URI> all = endpoints.all();
         URI node = all.get(next++ % all.size());
@@ -329,7 +333,8 @@ final class LeaderRequest implements Attempt.Reply {
         lastCode = problem.code();
         lastHint = problem.hint();
         endpoints.onRefusal(problem);
-        if (problem.code().equals(ErrorCodes.NO_LEADER)) {
+        // The renewals of all clients meet each election, and must not double their load.
+        if (problem.code().equals(ErrorCodes.NO_LEADER) && (!isRenewal() || pauses > 0)) {
             refreshMembers.accept(node);
         }
         // An overloaded node refuses at once, so that time was spent in this client's queue.

@@ -3,7 +3,10 @@ package io.raftlite.client.http;
 import io.raftlite.client.text.Endpoint;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The addresses of the nodes: the configured endpoints, the members learned from them, and the leader. */
@@ -33,6 +35,7 @@ public final class Endpoints {
     private @Nullable URI staleReader;
     private long staleReaderNanos;
     private @Nullable URI renewer;
+    private @Nullable URI favourite;
     private @Nullable URI lastFailed;
     private volatile boolean hasFailed = true;
     private volatile long learnedNanos = System.nanoTime();
@@ -186,18 +189,24 @@ public final class Endpoints {
         return Optional.ofNullable(renewer).or(this::leader);
     }
 
+    /** Returns a random given endpoint, which stays the same. */
+    public synchronized URI favourite() {
+        if (favourite == null) {
+            favourite = given.get(ThreadLocalRandom.current().nextInt(given.size()));
+        }
+        return favourite;
+    }
+
     public synchronized void setRenewer(URI node) {
         renewer = node;
     }
 
-    /** Returns the position in {@link #all} of a random given endpoint that has not failed last; without one, of the first learned. */
-    public synchronized int anyGiven() {
-        int[] others = IntStream.range(0, given.size())
-                .filter(i -> !given.get(i).equals(lastFailed))
-                .toArray();
-        return others.length == 0
-                ? given.size()
-                : others[ThreadLocalRandom.current().nextInt(others.length)];
+    /** Returns all endpoints: the given ones in random order, then the learned ones, and at the end the one that has failed last. */
+    public synchronized List<URI> shuffled() {
+        List<URI> order = new ArrayList<>(all);
+        Collections.shuffle(order.subList(0, given.size()), ThreadLocalRandom.current());
+        order.sort(Comparator.comparing(node -> node.equals(lastFailed)));
+        return order;
     }
 
     /** Records a problem after which a request is tried again, so that a caller who stops waiting can report it. */
