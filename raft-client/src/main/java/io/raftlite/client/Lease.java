@@ -1,12 +1,17 @@
 package io.raftlite.client;
 
 import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.common.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A TTL that this client renews. Keys may belong to it, and are deleted when it expires: see {@link
@@ -23,12 +28,15 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe. The id is a secret: anyone who knows it can renew and end the lease.
  */
 public final class Lease implements AutoCloseable {
+    private record KeyMonitor(String key, Consumer<Boolean> listener, AtomicBoolean isRunning) {}
+
     private final LeaseRenewer leases;
     private final LeaseState state;
 
     // Guarded by this object.
     private final Set<Runnable> listeners = new LinkedHashSet<>();
     private final Set<String> requiredKeys = new LinkedHashSet<>();
+    private final List<KeyMonitor> monitors = new ArrayList<>(0);
     private boolean isLost;
     private boolean isClosed;
 
@@ -76,7 +84,8 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Runs {@code listener} once when the lease is lost: it could not be renewed in time, it could not be opened, a
-     * {@linkplain #requireKey required key} was deleted, or the client was closed. This happens before the cluster ends
+     * {@linkplain #requireKey required key} was deleted, the client's session expired while it was unknown whether a {@link Place} was taken,
+     * or the client was closed. This happens before the cluster ends
      * the lease. If it is lost already, the listener runs at once. {@link #close} is no loss.
      *
      * <p>Listeners run on threads of the client, and may block without delaying others.
@@ -107,14 +116,41 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    synchronized List<String> requiredKeys() {
-        return List.copyOf(requiredKeys);
+    /**
+     * Reports after each renewal whether a key exists, until this lease is closed or lost. Unlike with {@link #requireKey}, the lease stays. The
+     * listener runs on a thread of the client; while it blocks, it gets no further report.
+     */
+    public synchronized void monitorKey(String key, Consumer<Boolean> listener) {
+        monitors.add(new KeyMonitor(
+                StoreRequests.requireKey(key), Objects.requireNonNull(listener, "listener"), new AtomicBoolean()));
+    }
+
+    synchronized List<String> checkedKeys() {
+        return Stream.concat(requiredKeys.stream(), monitors.stream().map(KeyMonitor::key))
+                .distinct()
+                .toList();
+    }
+
+    synchronized boolean requires(String key) {
+        return requiredKeys.contains(key);
+    }
+
+    synchronized void onChecked(String key, boolean exists) {
+        for (KeyMonitor monitor : monitors) {
+            if (!isClosed && !isLost && monitor.key.equals(key) && !monitor.isRunning.getAndSet(true)) {
+                leases.callbacks().execute(() -> {
+                    Timer.runSafely(() -> monitor.listener.accept(exists));
+                    monitor.isRunning.set(false);
+                });
+            }
+        }
     }
 
     /**
      * Ends the lease, and removes its keys. Waits until the cluster has done so, for the client's timeout at most; if
-     * the cluster cannot be reached, the lease ends with its time to live. A {@linkplain RaftClient#sharedLease shared
-     * lease} stays open for its other users, with all keys.
+     * the cluster cannot be reached, the client keeps trying. Close a lost lease too: after an outage, the cluster may still have it.
+     * That also works once the client is closed, within two seconds. A {@linkplain RaftClient#sharedLease shared
+     * lease} stays open for its other users, with all keys. Once it is lost, its last user ends it.
      */
     @Override
     public void close() {
@@ -124,12 +160,11 @@ public final class Lease implements AutoCloseable {
     /** Like {@link #close}, but returns at once. The future fails if the cluster could not be reached. */
     public CompletableFuture<?> closeAsync() {
         synchronized (this) {
-            boolean isOver = isClosed || isLost;
-            isClosed = true;
-            listeners.clear();
-            if (isOver) {
+            if (isClosed) {
                 return CompletableFuture.completedFuture(null);
             }
+            isClosed = true;
+            listeners.clear();
         }
         return leases.callbacks().relay(leases.release(state, this));
     }
@@ -159,5 +194,10 @@ public final class Lease implements AutoCloseable {
     /** Renews the lease at once, to find out whether the cluster still has it. */
     void renewNow() {
         leases.renewNow(state);
+    }
+
+    /** Makes all users lose the lease. */
+    void abandon(RaftClientException reason) {
+        leases.abandon(state, reason);
     }
 }

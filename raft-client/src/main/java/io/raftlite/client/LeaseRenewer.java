@@ -118,6 +118,7 @@ final class LeaseRenewer {
     private Lease use(LeaseState state) {
         Lease lease = new Lease(this, state);
         state.users.add(lease);
+        state.holders++;
         return lease;
     }
 
@@ -251,7 +252,7 @@ final class LeaseRenewer {
     private synchronized List<String> requiredKeys(List<LeaseState> leases) {
         return leases.stream()
                 .flatMap(lease -> lease.users.stream())
-                .flatMap(user -> user.requiredKeys().stream())
+                .flatMap(user -> user.checkedKeys().stream())
                 .toList();
     }
 
@@ -294,14 +295,15 @@ final class LeaseRenewer {
         completeOpened(leases);
     }
 
-    /** Reads the keys that a user requires. A read that fails is repeated after the next renewal. */
+    /** Reads the keys that a user requires or monitors. A read that fails is repeated after the next renewal. */
     private void checkKeys(Lease user, LeaseState lease, Set<String> existing) {
-        for (String key : user.requiredKeys()) {
-            if (existing.contains(key)) {
-                continue;
-            }
-            var unused = requests.isDeleted(key, lease.ttl()).thenAccept(isDeleted -> {
-                if (isDeleted) {
+        for (String key : user.checkedKeys()) {
+            CompletableFuture<Boolean> check = existing.contains(key)
+                    ? CompletableFuture.completedFuture(true)
+                    : requests.exists(key, lease.ttl());
+            var unused = check.thenAccept(exists -> {
+                user.onChecked(key, exists);
+                if (!exists && user.requires(key)) {
                     onDeleted(key, user, lease);
                 }
             });
@@ -344,6 +346,11 @@ final class LeaseRenewer {
             logger.warn("leases lost count={} reason={}", lost.size(), reason.getMessage());
         }
         lost.forEach(lease -> lease.opened().completeExceptionally(reason));
+        if (!reason.code().equals(ClientCodes.CLOSED)) {
+            for (LeaseState lease : lost) {
+                var unused = revokeIfReleased(lease);
+            }
+        }
         return runListeners(listeners);
     }
 
@@ -373,16 +380,39 @@ final class LeaseRenewer {
         }
     }
 
-    /** Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL. */
+    /**
+     * Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL. A lost one is revoked too,
+     * because the cluster does not count the time of an outage. Nobody waits for that, unless the client is closed.
+     */
     CompletableFuture<?> release(LeaseState lease, Lease user) {
+        boolean isLost;
         synchronized (this) {
             lease.users.remove(user);
+            lease.holders--;
             lease.usedUntil(System.nanoTime());
-            if (lease.isShared() || !all.remove(lease.id(), lease) || isClientClosed()) {
+            isLost = !all.containsKey(lease.id());
+            if (lease.holders > 0 || (lease.isShared() && !isLost && !isClientClosed())) {
                 return CompletableFuture.completedFuture(null);
             }
+            all.remove(lease.id());
         }
-        return lease.opened().thenCompose(open -> requests.end(lease));
+        CompletableFuture<?> revoked = revokeIfReleased(lease);
+        return isLost && !(isClientClosed() && lease.isOpen()) ? CompletableFuture.completedFuture(null) : revoked;
+    }
+
+    private CompletableFuture<?> revokeIfReleased(LeaseState lease) {
+        synchronized (this) {
+            if (lease.holders > 0 || lease.isRevoked) {
+                return CompletableFuture.completedFuture(null);
+            }
+            lease.isRevoked = true;
+        }
+        return lease.opened().thenCompose(open -> cluster.caller().delayClose(requests.end(lease)));
+    }
+
+    /** Treats a lease as lost, because it may have a key that this client cannot find. */
+    void abandon(LeaseState lease, RaftClientException reason) {
+        lose(List.of(lease), reason);
     }
 
     synchronized void stopSharing(LeaseState lease) {

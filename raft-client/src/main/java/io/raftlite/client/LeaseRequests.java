@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -41,6 +42,9 @@ final class LeaseRequests {
 
     /** The codes of a refusal by a proxy, and by the client's own full queue, which a retry skips. */
     private static final Set<String> TRANSIENT_REFUSALS = Set.of(ClientCodes.NO_NODE, ErrorCodes.OVERLOADED);
+
+    /** One of so many renewals tries to move, so that the clients do not all come at once. */
+    private static final int SPREAD_RENEWALS = 4;
 
     private final ClientContext cluster;
 
@@ -96,6 +100,7 @@ final class LeaseRequests {
                                 response.from(),
                                 Json.number(checked, "configurationIndex"),
                                 Json.string(checked, "leader"));
+                spread(response.from(), hedgeDelay);
             }
             boolean isFirst = !hasOutcome.getAndSet(true);
             if (response == null ? isFirst : !hasResponse.getAndSet(true)) {
@@ -115,6 +120,25 @@ final class LeaseRequests {
                 .whenComplete(report);
     }
 
+    /**
+     * With TLS, moves the renewals to this client's favourite node once a connection to it is open. Otherwise the failure of one node would make all
+     * clients shake hands before their leases end.
+     */
+    private void spread(URI current, Duration timeout) {
+        URI favourite = cluster.endpoints().favourite();
+        if (cluster.endpoints().hasEncrypted()
+                && !favourite.equals(current)
+                && ThreadLocalRandom.current().nextInt(SPREAD_RENEWALS) == 0) {
+            var unused = cluster.caller()
+                    .get(favourite, ApiRoute.READINESS.path(), timeout)
+                    .thenAccept(probe -> {
+                        if (probe.isSuccess()) {
+                            cluster.endpoints().setRenewer(favourite);
+                        }
+                    });
+        }
+    }
+
     /** A node before release 1.8 ignores the parameter. Many keys are better read in a batch. */
     private static String check(List<String> keys) {
         String text = StoreRequests.encode(
@@ -129,23 +153,30 @@ final class LeaseRequests {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether a key certainly does not exist. The reads of many plain keys share a batch. */
-    CompletableFuture<Boolean> isDeleted(String key, Duration ttl) {
+    /** Returns whether a key exists, or fails. The reads of many plain keys share a batch. */
+    CompletableFuture<Boolean> exists(String key, Duration ttl) {
         Deadline deadline = Deadline.in(Durations.min(ttl, cluster.timeout()));
         if (StoreRequests.isPlain(key)) {
             return cluster.leader()
                     .send(StoreRequests.get(key), deadline, MAX_ATTEMPT)
-                    .handle((response, failure) -> failure != null
-                            && ClientFutures.toClientException(failure).code().equals(ErrorCodes.NOT_FOUND));
+                    .thenApply(response -> true)
+                    .exceptionallyCompose(failure -> switch (ClientFutures.toClientException(failure)
+                            .code()) {
+                        case ErrorCodes.NOT_FOUND -> CompletableFuture.completedFuture(false);
+                        case ErrorCodes.NOT_TEXT -> CompletableFuture.completedFuture(true);
+                        default -> CompletableFuture.failedFuture(failure);
+                    });
         }
         return cluster.leader()
                 .send(StoreRequests.scan(key, "", 1, ""), deadline, MAX_ATTEMPT)
-                .handle((response, failure) -> response != null
-                        && StoreRequests.page(response.json()).items().stream()
-                                .noneMatch(item -> item.key().equals(key)));
+                .thenApply(response -> StoreRequests.page(response.json()).items().stream()
+                        .anyMatch(item -> item.key().equals(key)));
     }
 
-    /** Ends a lease. A refusal that may pass is retried for the client's timeout, because others may wait for its keys. */
+    /**
+     * Ends a lease. A refusal that may pass is retried for the client's timeout, because others may wait for its keys.
+     * Without a cluster the future fails, but the request is repeated until there is one.
+     */
     CompletableFuture<?> end(LeaseState lease) {
         CompletableFuture<NodeResponse> ended = new CompletableFuture<>();
         ClientRequest request = ClientRequest.delete(ApiRoute.LEASE, lease.id());
@@ -158,9 +189,14 @@ final class LeaseRequests {
             CompletableFuture<NodeResponse> sent,
             Deadline deadline,
             CompletableFuture<NodeResponse> ended) {
-        var unused = sent.whenComplete((response, failure) -> {
+        boolean isLast = cluster.caller().isClosed();
+        var unused = cluster.leader().orAfterClose(sent, request).whenComplete((response, failure) -> {
             if (failure == null) {
                 ended.complete(response);
+            } else if (isLast) {
+                ended.completeExceptionally(failure);
+            } else if (cluster.caller().isClosed()) {
+                retryRefusal(request, sent, deadline, ended);
             } else if (TRANSIENT_REFUSALS.contains(
                             ClientFutures.toClientException(failure).code())
                     && deadline.left().compareTo(END_PAUSE) > 0) {
@@ -170,6 +206,12 @@ final class LeaseRequests {
                                 () -> retryRefusal(request, cluster.leader().send(request, deadline), deadline, ended));
             } else {
                 ended.completeExceptionally(failure);
+                if (!ClientFutures.isFinal(failure)) {
+                    cluster.caller()
+                            .later(
+                                    END_PAUSE.toNanos(),
+                                    () -> retryRefusal(request, cluster.leader().send(request), deadline, ended));
+                }
             }
         });
     }

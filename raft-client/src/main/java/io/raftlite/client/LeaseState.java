@@ -36,6 +36,11 @@ final class LeaseState {
     // Guarded by LeaseRenewer.
     final Set<Lease> users = new LinkedHashSet<>();
     boolean isRenewing;
+    boolean isRevoked;
+
+    /** The users that have not closed it. One that has lost it may still work under it. */
+    int holders;
+
     private long dueNanos;
     private long usedNanos;
 

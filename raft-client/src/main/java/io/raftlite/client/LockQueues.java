@@ -33,11 +33,16 @@ final class LockQueues {
         this.cluster = cluster;
     }
 
-    Place take(String queue, String text, Lease lease, Duration atMost) {
+    static String requireName(String queue) {
         if (DOTS.matcher(StoreRequests.requirePlainKey(queue)).matches()) {
             throw StoreRequests.invalid(
                     "the name '" + queue + "' has a part that is '.' or '..'", "choose another name");
         }
+        return queue;
+    }
+
+    Place take(String queue, String text, Lease lease, Duration atMost) {
+        requireName(queue);
         StoreRequests.requireText("text", text);
         Objects.requireNonNull(lease, "lease");
         if (atMost.isNegative()) {

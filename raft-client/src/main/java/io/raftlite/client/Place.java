@@ -1,27 +1,19 @@
 package io.raftlite.client;
 
+import io.raftlite.client.PlaceRequests.Rank;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
-import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
-import io.raftlite.client.http.KnownIncarnation;
-import io.raftlite.client.http.NodeResponse;
-import io.raftlite.client.http.RequestOptions;
 import io.raftlite.client.text.ClientCodes;
-import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Timer;
-import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
-import io.raftlite.protocol.StoreTransaction;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,43 +26,40 @@ public final class Place implements AutoCloseable {
     /** The duration of one long poll; it is short, so that a node that hangs is noticed. */
     private static final Duration LONG_POLL = Duration.ofSeconds(3);
 
+    /** How long a place that nobody waits for delays its first poll, because it may be about to {@linkplain #moveTo move}. */
+    private static final Duration POLL_DELAY = Duration.ofMillis(200);
+
     private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
     private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ClientContext cluster;
-    private final String queue;
-    private final String path;
-    private final String text;
+    private final PlaceRequests requests;
     private final Lease lease;
     private final Deadline deadline;
-    private final String idempotencyKey = UUID.randomUUID().toString();
-
-    /** The cluster incarnation of the token. In another one, the same token belongs to another client. */
-    private final KnownIncarnation incarnation = new KnownIncarnation();
 
     private final Runnable loss = this::lost;
     private final CompletableFuture<Long> taken = new CompletableFuture<>();
     private final CompletableFuture<Long> first = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-    /** The fencing token; 0 until the cluster has assigned it. */
-    private volatile long token;
-
-    /** The number of requests that may have taken the place: all but those that certainly failed. */
-    private final AtomicInteger possibleEnqueues = new AtomicInteger();
+    /** Completes when the program asks for {@link #first}. */
+    private final CompletableFuture<Void> awaited = new CompletableFuture<>();
 
     // Guarded by this object.
-    private boolean isRequested;
+    private boolean isMoving;
     private boolean isLeaving;
+    private boolean isReleasing;
+
+    /** Whether the program has released this place. One that is only lost may still have a thread that works under it. */
+    private boolean isClosed;
+
     private @Nullable CompletableFuture<Long> takenCopy;
     private @Nullable CompletableFuture<Long> firstCopy;
 
     Place(ClientContext cluster, String queue, String text, Lease lease, Duration atMost) {
         this.cluster = cluster;
-        this.queue = queue;
-        this.path = StoreRequests.encode(queue).replace("%2F", "/");
-        this.text = text;
+        this.requests = new PlaceRequests(cluster, queue, text, lease);
         this.lease = lease;
         this.deadline = Deadline.in(atMost);
     }
@@ -109,9 +98,12 @@ public final class Place implements AutoCloseable {
      * {@link Refused} and the code {@code lease-expired} if the lease is lost. If the lease could not be opened, it fails
      * for the same reason. The place is then released.
      */
-    public synchronized CompletableFuture<Long> first() {
-        firstCopy = copyOf(first, firstCopy);
-        return firstCopy;
+    public CompletableFuture<Long> first() {
+        awaited.complete(null);
+        synchronized (this) {
+            firstCopy = copyOf(first, firstCopy);
+            return firstCopy;
+        }
     }
 
     /** A program may poll, so an open future has only one copy. That copy completes a moment later, so it is not reused afterwards. */
@@ -129,59 +121,81 @@ public final class Place implements AutoCloseable {
         if (!first.isDone() || first.isCompletedExceptionally()) {
             throw new IllegalStateException("this place has not become the first one in its queue");
         }
-        long held = first.join();
-        return new Transaction(cluster, incarnation)
-                .ofPlace()
-                .ifVersion(StoreTransaction.appendedKey(queue + "/", held), held);
+        return requests.ifPresent();
+    }
+
+    /**
+     * Moves this place to a queue below its own in one step, with its token and its lease. It no longer waits to be the first, and {@link #close} removes it
+     * there. A shared lock keeps its holders in such a queue. Never use that queue as a lock, because an old token goes to its front. The result is false if the place no longer exists; then, and after a failure, close it.
+     *
+     * @throws IllegalStateException if it is not {@linkplain #taken taken} yet, or was moved before
+     */
+    public CompletableFuture<Boolean> moveTo(String queue, String text) {
+        Transaction move;
+        synchronized (this) {
+            if (isLeaving) {
+                return CompletableFuture.completedFuture(false);
+            }
+            if (isMoving || requests.token() == 0) {
+                throw new IllegalStateException("a place can move once, after it has been taken");
+            }
+            move = requests.move(LockQueues.requireName(queue), text);
+            isMoving = true;
+        }
+        if (!first.isDone()) {
+            first.completeExceptionally(leftEarly());
+        }
+        return cluster.calls().begin(move::send, TransactionResult::isDone);
+    }
+
+    private synchronized boolean isWaiting() {
+        return !isLeaving && !isMoving;
     }
 
     private void poll() {
-        long known = token;
+        poll(Durations.min(deadline.left(), LONG_POLL));
+    }
+
+    private void poll(Duration wait) {
+        boolean isTaken = requests.token() != 0;
         synchronized (this) {
-            if (isLeaving) {
+            if (!isWaiting()) {
                 return;
             }
-            isRequested = true;
-            if (known == 0) {
-                possibleEnqueues.incrementAndGet();
+            if (!isTaken) {
+                requests.announceEnqueue();
             }
         }
-        Duration wait = known == 0 ? Duration.ZERO : Durations.min(deadline.left(), LONG_POLL);
-        var unused = (known == 0 ? enqueue() : send(pollRequest(known, wait), wait)).whenComplete(this::onResponse);
+        boolean usedSession = requests.usesSession();
+        var unused = (isTaken ? requests.poll(wait) : requests.enqueue(this::leaveIfLate))
+                .whenComplete((rank, failure) -> {
+                    if (!isWaiting()) {
+                        return;
+                    }
+                    if (failure == null) {
+                        onRank(rank);
+                    } else if (usedSession
+                            && !requests.usesSession()
+                            && !(ClientFutures.toClientException(failure) instanceof Unavailable)) {
+                        poll();
+                    } else {
+                        failed(ClientFutures.toClientException(failure));
+                    }
+                });
     }
 
-    private CompletableFuture<NodeResponse> send(ClientRequest request, Duration wait) {
-        return cluster.leader().sendAndWait(request.of(incarnation), wait);
-    }
-
-    /** Takes the place at the end of the queue; when repeated, it returns the same one. The caller has counted the request. */
-    private CompletableFuture<NodeResponse> enqueue() {
-        ClientRequest request = ClientRequest.post(ApiRoute.LOCK, path + "?lease=" + lease.id(), text)
-                .keyed(idempotencyKey);
-        return send(request, Duration.ZERO).whenComplete((response, failure) -> {
-            if (failure != null && !(ClientFutures.toClientException(failure) instanceof OutcomeUnknown)) {
-                possibleEnqueues.decrementAndGet();
-            }
-        });
-    }
-
-    private ClientRequest pollRequest(long known, Duration wait) {
-        return ClientRequest.get(ApiRoute.LOCK, path + "/" + known).with(RequestOptions.waiting(wait));
-    }
-
-    private void onResponse(@Nullable NodeResponse response, @Nullable Throwable failure) {
-        if (response == null) {
-            failed(ClientFutures.toClientException(failure));
+    private void onRank(Rank rank) {
+        if (rank == Rank.UNKNOWN || (rank == Rank.PROBABLY_WAITING && deadline.isOver())) {
+            poll(Duration.ZERO);
             return;
         }
-        long known = Json.number(response.json(), "token");
-        token = known;
-        boolean isHeld = Json.isTrue(response.json(), "held");
+        long known = requests.token();
+        boolean isHeld = rank == Rank.FIRST;
         if (isHeld && lease.isAlive()) {
             first.complete(known);
         } else if (isHeld) {
             lost();
-        } else if (deadline.isOver()) {
+        } else if (rank == Rank.WAITING && deadline.isOver()) {
             leave(new Unavailable(
                     "another one holds the lock"
                             + (deadline.timeout().isZero()
@@ -189,8 +203,12 @@ public final class Place implements AutoCloseable {
                                     : ", and did not release it within " + Durations.format(deadline.timeout())),
                     ClientCodes.LOCK_HELD,
                     "try again later"));
-        } else {
+        } else if (awaited.isDone() || taken.isDone()) {
             poll();
+        } else {
+            var unused = Timer.OF_CLIENTS
+                    .within(Durations.min(POLL_DELAY, deadline.left()), awaited, null)
+                    .thenRun(this::poll);
         }
         taken.complete(known);
     }
@@ -204,13 +222,20 @@ public final class Place implements AutoCloseable {
             leave(ClientFutures.closed());
             return;
         }
-        if (!isFinal(reason) && !deadline.isOver()) {
+        if (!ClientFutures.isFinal(reason) && !deadline.isOver()) {
             cluster.caller().later(PAUSE_NANOS, this::poll);
         } else if (reason instanceof OutcomeUnknown) {
-            // The place is released, so the caller need not care whether it was taken.
-            leave(new Unavailable("the lock was not acquired: " + reason.getMessage(), reason.code(), reason.advice()));
+            leaveIfLate(reason);
         } else {
             leave(isReplaced ? expired() : reason);
+        }
+    }
+
+    /** The place is released, so the caller need not care whether it was taken. */
+    private void leaveIfLate(RaftClientException unknown) {
+        if (deadline.isOver()) {
+            leave(new Unavailable(
+                    "the lock was not acquired: " + unknown.getMessage(), unknown.code(), unknown.advice()));
         }
     }
 
@@ -229,57 +254,73 @@ public final class Place implements AutoCloseable {
 
     /**
      * Leaves the queue, which releases the lock if this place holds it. Waits until the cluster has done so, for the client's
-     * timeout at most; if it cannot be reached or refuses, the client tries again until the lease ends.
+     * timeout at most; if it cannot be reached or refuses, the client keeps trying. It also works once the client is closed, within
+     * two seconds. If the lease is lost, it does not wait. If the client was closed before this place was {@link #taken}, close its lease too.
      */
     @Override
     public void close() {
         cluster.callbacks().run(Callbacks.collect(this::leave));
-        ClientFutures.awaitQuietly(Timer.OF_CLIENTS.within(cluster.timeout(), left, null));
+        ClientFutures.awaitQuietly(released());
     }
 
     /** Like {@link #close}, but returns at once. The future completes when that method would return. */
     public CompletableFuture<?> closeAsync() {
         leave();
-        return cluster.callbacks().relay(Timer.OF_CLIENTS.within(cluster.timeout(), left, null));
+        return cluster.callbacks().relay(released());
+    }
+
+    private CompletableFuture<Void> released() {
+        CompletableFuture<Void> released =
+                cluster.caller().delayClose(Timer.OF_CLIENTS.within(cluster.timeout(), left, null));
+        return lease.isOver() && !cluster.caller().isClosed() ? CompletableFuture.completedFuture(null) : released;
+    }
+
+    private static Unavailable leftEarly() {
+        return new Unavailable(
+                "the place was released before it was the first", ClientCodes.PLACE_LEFT, "take another place");
     }
 
     private void leave() {
-        leave(new Unavailable(
-                "the place was released before it was the first", ClientCodes.PLACE_LEFT, "take another place"));
+        synchronized (this) {
+            isClosed = true;
+        }
+        stopWaiting();
+        if (!first.isDone()) {
+            fail(leftEarly());
+        }
     }
 
     private void leave(RaftClientException reason) {
-        synchronized (this) {
-            if (isLeaving) {
-                return;
-            }
-            isLeaving = true;
-            if (!isRequested) {
-                left.complete(null);
-            }
-        }
-        lease.forget(loss);
-        release(PAUSE_NANOS);
+        stopWaiting();
         fail(reason);
     }
 
-    /** Removes the place from the queue. If its token is not known, the request to take it is repeated first. */
+    private void stopWaiting() {
+        synchronized (this) {
+            isLeaving = true;
+            if (isReleasing) {
+                return;
+            }
+            isReleasing = true;
+        }
+        lease.forget(loss);
+        release(PAUSE_NANOS);
+    }
+
     private void release(long pauseNanos) {
-        if (left.isDone() || cluster.caller().isClosed() || lease.isOver()) {
-            left.complete(null);
-            return;
+        boolean isLast = cluster.caller().isClosed();
+        boolean isLost = isLast || lease.isOver();
+        synchronized (this) {
+            isReleasing = isClosed || !isLost;
+            if (!isReleasing) {
+                return;
+            }
         }
-        long known = token;
-        if (known == 0) {
-            possibleEnqueues.incrementAndGet();
-        }
-        CompletableFuture<NodeResponse> sent =
-                known == 0 ? enqueue() : send(ClientRequest.delete(ApiRoute.LOCK, path + "/" + known), Duration.ZERO);
-        var unused = sent.whenComplete((response, failure) -> {
-            if (response != null && known == 0) {
-                token = Json.number(response.json(), "token");
-                release(pauseNanos);
-            } else if (response != null || isAbsent(ClientFutures.toClientException(failure))) {
+        var unused = requests.remove(pauseNanos == PAUSE_NANOS).whenComplete((done, failure) -> {
+            if (failure == null
+                    || requests.isAbsent(ClientFutures.toClientException(failure))
+                    || isLast
+                    || (isLost && ClientFutures.isFinal(failure))) {
                 left.complete(null);
             } else {
                 // If no release ever succeeds, later locks must not keep this place alive through their lease.
@@ -287,16 +328,5 @@ public final class Place implements AutoCloseable {
                 cluster.caller().later(pauseNanos, () -> release(Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)));
             }
         });
-    }
-
-    /** Returns whether the queue certainly lacks this place after a failed release. A refusal alone does not show that. */
-    private boolean isAbsent(RaftClientException reason) {
-        return reason.code().equals(ErrorCodes.CLUSTER_REPLACED)
-                || reason.code().equals(ErrorCodes.LEASE_EXPIRED)
-                || (isFinal(reason) && possibleEnqueues.get() == 0);
-    }
-
-    private static boolean isFinal(RaftClientException reason) {
-        return !reason.isRetryable() && !(reason instanceof OutcomeUnknown);
     }
 }

@@ -285,6 +285,9 @@ public final class RaftClient implements AutoCloseable {
     /**
      * Sets the value of a key if it is still {@code expected}, and returns whether it was. Returns false if the key has
      * no value: see {@link #setIfAbsent}. Both may be any text.
+     *
+     * <p><b>Do not use it on a key with a lease or a TTL.</b> The key keeps those only if it and both values are single words, and else
+     * becomes permanent. Use {@code transaction().ifValue(key, expected).set(key, value, lease)} instead.
      */
     public CompletableFuture<Boolean> compareAndSet(String key, String expected, String value) {
         if (!StoreRequests.isPlain(key)
@@ -562,7 +565,8 @@ public final class RaftClient implements AutoCloseable {
 
     /**
      * Fails all pending requests, and releases threads and connections. It waits up to a second for the releases of locks that are in
-     * flight. Then the callbacks of the failed requests may run on this thread.
+     * flight. Then the callbacks of the failed requests may run on this thread. It frees no lock, because a thread may still work
+     * under it; closing the lock does, also afterwards.
      */
     @Override
     public void close() {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** A program with a client of its own, which registers itself, and runs a task whenever a recipe lets it. */
@@ -31,7 +32,8 @@ final class RecipeContender {
         ELECTION,
         LOCK,
         SEMAPHORE,
-        READ_WRITE_LOCK
+        READ_WRITE_LOCK,
+        CALLBACKS
     }
 
     /** A running task, which returns when its latch opens. */
@@ -44,6 +46,9 @@ final class RecipeContender {
     private final Registration registration;
     private final Optional<LeaderElection> election;
     private final Thread worker;
+    private final boolean hasValue;
+    private final String registeredKey;
+    private final AtomicInteger value = new AtomicInteger();
     private volatile boolean isLeaving;
     private volatile boolean isClientClosed;
 
@@ -52,11 +57,27 @@ final class RecipeContender {
         this.client = parent.group(GROUP);
         this.name = folder + "lock";
         this.running = running;
-        this.registration = new Registration(client, folder + "services", "host-" + id, TTL.multipliedBy(2));
+        this.hasValue = id % 2 == 0;
+        this.registration = hasValue
+                ? Registration.withValue(client, folder + "services", "value-" + id, "0", TTL.multipliedBy(2))
+                : new Registration(client, folder + "services", "host-" + id, TTL.multipliedBy(2));
+        this.registeredKey = folder + "services/value-" + id;
+        // Only a client's later acquisitions use its session.
+        for (int i = 0; id % 3 != 0 && i < 8; i++) {
+            Lock.acquire(client, folder + "warm-up", WAIT).close();
+        }
         this.worker = new Thread(() -> contend(recipe, id), "contender");
         this.election = recipe == Recipe.ELECTION
                 ? Optional.of(new LeaderElection(client, name, "host-" + id, token -> lead(), TTL))
-                : Optional.empty();
+                : recipe == Recipe.CALLBACKS
+                        ? Optional.of(LeaderElection.withCallbacks(
+                                client,
+                                name,
+                                "host-" + id,
+                                token -> running.add(new Task(this, CAPACITY, new CountDownLatch(1))),
+                                () -> running.removeIf(task -> task.owner == this),
+                                TTL))
+                        : Optional.empty();
         if (election.isEmpty()) {
             worker.setDaemon(true);
             worker.start();
@@ -119,6 +140,26 @@ final class RecipeContender {
         } finally {
             running.remove(task);
         }
+    }
+
+    /** Publishes a new value. One that is refused for good is tried again; any other must arrive by itself. */
+    synchronized void update() throws InterruptedException {
+        String next = String.valueOf(value.incrementAndGet());
+        while (hasValue && !isLeaving && !isClientClosed) {
+            try {
+                registration.update(next);
+                return;
+            } catch (RaftClientException failure) {
+                if (failure.isRetryable() || failure instanceof RaftClientException.OutcomeUnknown) {
+                    return;
+                }
+                wait(100);
+            }
+        }
+    }
+
+    boolean showsItsValue(RaftClient reader) {
+        return !hasValue || reader.get(registeredKey).join().equals(Optional.of(value.toString()));
     }
 
     void interrupt() {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 
 /** One seed of {@link RecipesUnderFaultsTest}. Each step starts a fault, takes an action, heals, and expects progress. */
@@ -32,6 +33,7 @@ final class RecipeRun {
         LEAVE,
         LEAVE_INTERRUPTED,
         CLOSE_CLIENT,
+        CLOSE_CLIENT_AND_LEAVE,
         DELETE
     }
 
@@ -93,6 +95,13 @@ final class RecipeRun {
                         .findFirst()
                         .orElse(any);
         proxy.set(fault);
+        new Thread(
+                        new FutureTask<>(() -> {
+                            any.update();
+                            return null;
+                        }),
+                        "contender")
+                .start();
         switch (action) {
             case FINISH -> before.forEach(task -> task.end().countDown());
             case INTERRUPT -> target.interrupt();
@@ -104,9 +113,15 @@ final class RecipeRun {
                 active.remove(target);
                 target.closeClient();
             }
+            case CLOSE_CLIENT_AND_LEAVE -> {
+                active.remove(target);
+                leave(target, false);
+                target.closeClient();
+            }
             case DELETE -> {
                 mayOverlap = true;
-                // Registrations are spared, because a deleted one does not come back.
+                // Only a registration with a value comes back.
+                direct.deletePrefix(folder + "services/value-").join();
                 direct.deletePrefix(folder + "lock/").join();
             }
         }
@@ -114,7 +129,10 @@ final class RecipeRun {
         proxy.set(Fault.NONE);
         if (mayOverlap) {
             // The holders learn of it at their next renewal. Permits and write locks have a TTL of 15 seconds.
-            observe(recipe == Recipe.ELECTION || recipe == Recipe.LOCK ? RecipeContender.TTL : Duration.ofSeconds(6));
+            observe(
+                    recipe == Recipe.ELECTION || recipe == Recipe.LOCK || recipe == Recipe.CALLBACKS
+                            ? RecipeContender.TTL
+                            : Duration.ofSeconds(6));
             mayOverlap = false;
             expect("the holders of deleted keys stop", () -> before.stream().noneMatch(running::contains));
         }
@@ -145,6 +163,8 @@ final class RecipeRun {
         expect(
                 "each contender is registered",
                 () -> direct.count(folder + "services/").join() == CONTENDERS);
+        expect("each registration has its last value", () -> active.stream()
+                .allMatch(one -> one.showsItsValue(direct)));
     }
 
     private boolean startContender() {

@@ -77,6 +77,11 @@ public final class BatchCaller {
         return new BatchCaller(caller.sharedBy(endpoints), queues);
     }
 
+    /** See {@link HttpCaller#afterClose}; it sends no batches. */
+    public BatchCaller afterClose() {
+        return new BatchCaller(this, caller.afterClose());
+    }
+
     public HttpCaller caller() {
         return caller;
     }

@@ -167,4 +167,10 @@ public final class ClientFutures {
     public static Unavailable closed() {
         return new Unavailable("the client is closed; nothing was done", ClientCodes.CLOSED, "create another client");
     }
+
+    /** Returns whether a request was certainly not applied, and another attempt would fail too. */
+    public static boolean isFinal(Throwable failure) {
+        RaftClientException reason = toClientException(failure);
+        return !reason.isRetryable() && !(reason instanceof OutcomeUnknown);
+    }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,18 +31,23 @@ public final class CommandSender {
     private static final Set<String> NO_KEYED_FRAMES =
             Set.of(ErrorCodes.MALFORMED, ErrorCodes.NO_SUCH_PATH, ClientCodes.NO_NODE);
 
+    /** A session counts against a quota for an hour, so a client that takes only a few locks opens none. */
+    private static final int KEYED_ACQUISITIONS = 8;
+
     private final LeaderCaller leader;
+    private final AtomicLong acquisitions;
 
     private final Optional<SessionWriter> session;
     private final AtomicLong storeFallbackUntilNanos;
     private final AtomicLong keyedFallbackUntilNanos;
 
-    /** The largest result of a keyed command ; -1 before the first. */
+    /** The largest result of a keyed command; -1 before the first. */
     private final AtomicInteger largestKeyedResult;
 
     CommandSender(LeaderCaller leader, Optional<SessionWriter> session) {
         this.leader = leader;
         this.session = session;
+        this.acquisitions = new AtomicLong();
         this.storeFallbackUntilNanos = new AtomicLong(System.nanoTime());
         this.keyedFallbackUntilNanos = new AtomicLong(System.nanoTime());
         this.largestKeyedResult = new AtomicInteger(-1);
@@ -51,6 +57,7 @@ public final class CommandSender {
     CommandSender(CommandSender group) {
         this.leader = new LeaderCaller(group.leader);
         this.session = group.session;
+        this.acquisitions = group.acquisitions;
         this.storeFallbackUntilNanos = group.storeFallbackUntilNanos;
         this.keyedFallbackUntilNanos = group.keyedFallbackUntilNanos;
         this.largestKeyedResult = group.largestKeyedResult;
@@ -121,15 +128,47 @@ public final class CommandSender {
         Deadline deadline = leader.deadline();
         return sent.exceptionallyCompose(failure -> {
             RaftClientException reason = ClientFutures.toClientException(failure);
-            boolean isOlderNode = reason instanceof RaftClientException.InvalidCommand
-                    && reason.code().equals(ErrorCodes.MALFORMED);
-            if (isOlderNode || reason.code().equals(LeaderRequest.SESSION_QUOTA)) {
-                storeFallbackUntilNanos.set(System.nanoTime() + FALLBACK_NANOS);
-            } else if (!reason.code().equals(SessionWriter.OTHER_INCARNATION)) {
+            if (!noteFallback(reason) && !reason.code().equals(SessionWriter.OTHER_INCARNATION)) {
                 return CompletableFuture.failedFuture(reason);
             }
             return leader.sendInstead(fallback.get(), deadline);
         });
+    }
+
+    /** Returns whether the nodes or the token allow no frames of the store, and remembers that for a while. */
+    private boolean noteFallback(RaftClientException reason) {
+        boolean isOlderNode = reason instanceof RaftClientException.InvalidCommand
+                && reason.code().equals(ErrorCodes.MALFORMED);
+        boolean fallsBack = isOlderNode || reason.code().equals(LeaderRequest.SESSION_QUOTA);
+        if (fallsBack) {
+            storeFallbackUntilNanos.set(System.nanoTime() + FALLBACK_NANOS);
+        }
+        return fallsBack;
+    }
+
+    /** Counts the acquisition of a lock, and returns whether it should use the session, where it must not wait behind other writes.
+     * An idempotency key takes memory of every node for an hour. */
+    public boolean acquiresInSession() {
+        return session.isPresent()
+                && acquisitions.incrementAndGet() > KEYED_ACQUISITIONS
+                && !session.get().isBacklogged()
+                && System.nanoTime() - storeFallbackUntilNanos.get() >= 0;
+    }
+
+    /**
+     * Sends a frame in the session, after {@link #acquiresInSession}. Any failure but an unknown outcome means that it was not applied.
+     *
+     * @param keepsTrying is asked after each timeout with an unknown outcome; must not block
+     */
+    public CompletableFuture<NodeResponse> sendUntilKnown(
+            ClientRequest frame, Predicate<RaftClientException> keepsTrying) {
+        return session.orElseThrow()
+                .send(new PersistentSender(leader, keepsTrying), frame)
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
+                        noteFallback(ClientFutures.toClientException(failure));
+                    }
+                });
     }
 
     /**

@@ -29,6 +29,9 @@ public final class LeaderCaller {
 
     private static final Duration MAX_LEARNING = Duration.ofSeconds(2);
 
+    /** Enough for an election, and short enough for a program that is ending. */
+    private static final Duration MAX_AFTER_CLOSE = Duration.ofSeconds(2);
+
     private final HttpCaller caller;
     private final BatchCaller batches;
     private final RequestQueue unbatched;
@@ -40,8 +43,9 @@ public final class LeaderCaller {
     private final LeaderCaller group;
     private volatile List<Member> members = List.of();
     private volatile long configurationIndex;
+    private volatile long unreachableUntilNanos = System.nanoTime();
     private volatile String leaderId = "";
-    private volatile long askedNanos = System.nanoTime();
+
     private final BoundedSendQueue.Sender sender = this::send;
 
     /**
@@ -128,6 +132,38 @@ public final class LeaderCaller {
         return caller.poll(node, request, attemptTimeout.plus(wait));
     }
 
+    /**
+     * Lets the release of a lock or a lease outlive the client, which a framework may close first.
+     *
+     * @param last is sent if {@code sent} fails and the client is closed; it must be repeatable, and join no batch
+     */
+    public CompletableFuture<NodeResponse> orAfterClose(CompletableFuture<NodeResponse> sent, ClientRequest last) {
+        // Without a cluster, a program with many locks waits only for the first.
+        return sent.exceptionallyCompose(
+                failure -> caller.isClosed() && System.nanoTime() - group.unreachableUntilNanos >= 0
+                        ? sendAfterClose(last)
+                        : sent);
+    }
+
+    private CompletableFuture<NodeResponse> sendAfterClose(ClientRequest request) {
+        BatchCaller late = batches.afterClose();
+        Duration limit = Durations.min(timeout, MAX_AFTER_CLOSE);
+        return new LeaderRequest(
+                        late,
+                        endpoints,
+                        request,
+                        Deadline.in(limit),
+                        limit.multipliedBy(3).dividedBy(4),
+                        unused -> {})
+                .begin()
+                .whenComplete((response, failure) -> {
+                    late.caller().close();
+                    if (failure != null && !ClientFutures.isFinal(failure)) {
+                        group.unreachableUntilNanos = System.nanoTime() + limit.toNanos();
+                    }
+                });
+    }
+
     /** Sends a request to this node only. */
     public CompletableFuture<NodeResponse> sendTo(URI node, ClientRequest request) {
         Endpoints one = new Endpoints(List.of(node));
@@ -143,15 +179,9 @@ public final class LeaderCaller {
      * leader may have been removed, and still know others.
      */
     private void learn(URI node) {
-        long now = System.nanoTime();
-        // During an election, every attempt of every client would add a request.
-        boolean isTooSoon = !members().isEmpty()
-                && now - group.askedNanos
-                        < Durations.min(timeout.dividedBy(4), MAX_LEARNING).toNanos();
-        if (isTooSoon || isLearning.getAndSet(true)) {
+        if (isLearning.getAndSet(true)) {
             return;
         }
-        group.askedNanos = now;
         var unused = learn(node, Durations.min(timeout, MAX_LEARNING))
                 .whenComplete((done, failure) -> isLearning.set(false));
     }

@@ -117,6 +117,10 @@ final class SessionWriter extends BoundedSendQueue {
         return expiries;
     }
 
+    synchronized boolean isBacklogged() {
+        return session != null && !session.window.hasCapacity();
+    }
+
     /** Programs rely on the longer queue for transactions. */
     @Override
     int capacity(ClientRequest request) {

@@ -305,11 +305,6 @@ public record ClientRequest(
         return options.waitMillis() > 0;
     }
 
-    /** Returns whether this request removes a waiter from the queue of a lock. */
-    boolean isRelease() {
-        return isWrite && content.isEmpty() && route == ApiRoute.LOCK;
-    }
-
     public String pathAndQuery() {
         return pathWith(options.parameters());
     }

@@ -64,7 +64,7 @@ public final class HttpCaller implements AutoCloseable {
     /** Leaves threads for requests while the allowed numbers of waiters, long polls and callbacks all block. */
     private static final int MAX_THREADS = 4_096;
 
-    /** How long a close waits for the releases of locks that are in flight. */
+    /** How long a close waits for the releases of locks and leases that are in flight. */
     private static final Duration MAX_RELEASE = Duration.ofSeconds(1);
 
     private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
@@ -107,6 +107,7 @@ public final class HttpCaller implements AutoCloseable {
 
     /** Tracks whether a request was sent. */
     private final class Progress extends EventListener {
+        private final boolean mayFollowClose = outlivesOwner;
         private volatile boolean isSent;
         private volatile boolean isLate;
         private volatile boolean hasTimedOut;
@@ -151,7 +152,7 @@ public final class HttpCaller implements AutoCloseable {
     private final OkHttpClient client;
     private final ThreadPoolExecutor threads;
     private final Callbacks callbacks;
-    private final Set<CompletableFuture<NodeResponse>> releases;
+    private final Set<CompletableFuture<?>> releases;
 
     /** Parsed addresses; parsing one takes longer than sending a small request. */
     private final Map<URI, HttpUrl> addresses;
@@ -163,6 +164,8 @@ public final class HttpCaller implements AutoCloseable {
     /** The caller whose connections this one shares; null if this one owns them. */
     private final @Nullable HttpCaller owner;
 
+    private final boolean outlivesOwner;
+
     /** The cluster incarnation of the versions and indexes that the program has read. */
     private volatile KnownIncarnation incarnation = new KnownIncarnation();
 
@@ -170,7 +173,8 @@ public final class HttpCaller implements AutoCloseable {
     private volatile boolean closed;
     private volatile boolean isDisconnected;
 
-    private HttpCaller(HttpCaller owner, Endpoints endpoints) {
+    private HttpCaller(HttpCaller owner, Endpoints endpoints, boolean outlivesOwner) {
+        this.outlivesOwner = outlivesOwner;
         this.owner = owner;
         this.security = owner.security;
         this.timeout = owner.timeout;
@@ -200,6 +204,7 @@ public final class HttpCaller implements AutoCloseable {
             ClientSecurity security,
             boolean usesOnlyGiven) {
         this.owner = null;
+        this.outlivesOwner = false;
         this.addresses = new ConcurrentHashMap<>();
         this.routes = new MemberRoutes(this, endpoints.all(), usesOnlyGiven);
         this.security = security;
@@ -258,7 +263,7 @@ public final class HttpCaller implements AutoCloseable {
 
     /** Fails a request whose deadline has passed in the queue, or whose client is closed, so that it is certainly not sent. */
     private Response unlessLate(Interceptor.Chain chain) throws IOException {
-        if (isDisconnected) {
+        if (isDisconnected && !progress(chain.call()).mayFollowClose) {
             throw new IOException("the client is closed");
         }
         Timeout timeout = chain.call().timeout();
@@ -344,22 +349,24 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     /** Sends a request to the given path, which may have a parameter against forwarding. The future's callbacks must not block. */
-    @SuppressWarnings("CollectionUndefinedEquality") // The set compares its futures by identity.
     public CompletableFuture<NodeResponse> call(
             URI node, ClientRequest clientRequest, String pathAndQuery, AttemptDeadline deadline) {
         Call call = prepare(request(node, pathAndQuery), clientRequest, deadline);
         if (clientRequest.mayWait()) {
             return poll(node, clientRequest, call);
         }
-        CompletableFuture<NodeResponse> result = enqueue(
+        return enqueue(
                 call,
                 response -> read(node, clientRequest.incarnation(), response),
                 bookkeeping -> Callbacks.collect(bookkeeping).forEach(callbacks::execute));
-        if (clientRequest.isRelease()) {
-            releases.add(result);
-            var unused = result.whenComplete((response, failure) -> releases.remove(result));
-        }
-        return result;
+    }
+
+    /** Makes {@link #close} wait a moment for a release, which must have a timeout. Returns that future. */
+    @SuppressWarnings("CollectionUndefinedEquality") // The set compares its futures by identity.
+    public <T> CompletableFuture<T> delayClose(CompletableFuture<T> release) {
+        releases.add(release);
+        var unused = release.whenComplete((done, failure) -> releases.remove(release));
+        return release;
     }
 
     /** Sends a long poll on a thread of its own. Canceling the future closes the connection. */
@@ -596,7 +603,12 @@ public final class HttpCaller implements AutoCloseable {
 
     /** Returns a caller for other endpoints on the same connections, which it does not close. */
     public HttpCaller sharedBy(Endpoints endpoints) {
-        return new HttpCaller(this, endpoints);
+        return new HttpCaller(this, endpoints, /* outlivesOwner= */ false);
+    }
+
+    /** Returns a caller for a last request, which works although this one is closed. Close it afterwards. */
+    public HttpCaller afterClose() {
+        return new HttpCaller(this, endpoints, /* outlivesOwner= */ true);
     }
 
     /** Reads the response to a single command in bytes. */
@@ -613,12 +625,19 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     public boolean isClosed() {
-        return closed || (owner != null && owner.isClosed());
+        return closed || (owner != null && !outlivesOwner && owner.isClosed());
+    }
+
+    private HttpCaller root() {
+        return owner == null ? this : owner.root();
     }
 
     @Override
     public void close() {
         closed = true;
+        if (outlivesOwner && root().isDisconnected) {
+            client.connectionPool().evictAll();
+        }
         if (owner != null) {
             return;
         }

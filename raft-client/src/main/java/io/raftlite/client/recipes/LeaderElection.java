@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The process leads for as long as the task runs. When the task returns or throws an exception, the next candidate
  * leads, and this one moves to the end of the queue. When leadership is lost, the thread of the task is interrupted,
- * and the process is a candidate again as soon as the task has ended.
+ * and the process is a candidate again as soon as the task has ended. If your work runs elsewhere, use {@link #withCallbacks}.
  *
  * <p><b>Use the token.</b> A paused process (garbage collection, {@code SIGSTOP}, a suspended machine) is not
  * interrupted before it resumes, and may do a little more after another one has begun to lead. Each leader has a
@@ -39,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaderElection implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration EXIT_DELAY = Duration.ofSeconds(2);
 
     /** What the leader does. */
     @FunctionalInterface
@@ -51,15 +54,17 @@ public final class LeaderElection implements AutoCloseable {
         void run(long token) throws Exception;
     }
 
+    private record Term(Thread thread, Task task) {}
+
     private final RaftClient client;
     private final String name;
     private final String candidate;
-    private final Task task;
+    private final Supplier<Task> tasks;
     private final Duration ttl;
 
     // Guarded by this object.
     private @Nullable Lease lease;
-    private @Nullable Thread leading;
+    private @Nullable Term leading;
     private boolean isClosed;
 
     /**
@@ -79,12 +84,40 @@ public final class LeaderElection implements AutoCloseable {
      * @param ttl after which time without contact another process leads: 1 second to 365 days
      */
     public LeaderElection(RaftClient client, String name, String candidate, Task task, Duration ttl) {
+        this(client, name, candidate, ttl, always(Objects.requireNonNull(task, "task")));
+    }
+
+    private LeaderElection(RaftClient client, String name, String candidate, Duration ttl, Supplier<Task> tasks) {
         this.client = Objects.requireNonNull(client, "client");
         this.name = Objects.requireNonNull(name, "name");
         this.candidate = Objects.requireNonNull(candidate, "candidate");
-        this.task = Objects.requireNonNull(task, "task");
+        this.tasks = tasks;
         this.ttl = ttl;
         campaign();
+    }
+
+    private static Supplier<Task> always(Task task) {
+        return () -> task;
+    }
+
+    /**
+     * Takes part in an election for work that runs on other threads, as frameworks have it. Returns at once. The process leads until it loses its
+     * lease, this election is closed, or {@code granted} throws an exception. The callbacks alternate, on a thread of the election.
+     *
+     * @param granted gets the fencing token, and starts the work. If it still runs when leadership ends, it is interrupted
+     * @param revoked stops the work. After {@link #close}, another process leads only when it has returned, or after 10 seconds
+     */
+    public static LeaderElection withCallbacks(
+            RaftClient client, String name, String candidate, LongConsumer granted, Runnable revoked) {
+        return withCallbacks(client, name, candidate, granted, revoked, RecipeSupport.TTL);
+    }
+
+    /** Like the other method, with another time to live than 15 seconds. */
+    public static LeaderElection withCallbacks(
+            RaftClient client, String name, String candidate, LongConsumer granted, Runnable revoked, Duration ttl) {
+        Objects.requireNonNull(granted, "granted");
+        Objects.requireNonNull(revoked, "revoked");
+        return new LeaderElection(client, name, candidate, ttl, () -> new CallbackTask(granted, revoked));
     }
 
     /** Returns who leads, as the text that it has given as candidate; empty if nobody does. */
@@ -94,7 +127,10 @@ public final class LeaderElection implements AutoCloseable {
 
     /** Returns whether this process certainly leads now. Use the token where it matters. */
     public synchronized boolean isLeading() {
-        return leading != null && lease != null && lease.isAlive();
+        return leading != null
+                && !(leading.task instanceof CallbackTask callbacks && callbacks.isOver())
+                && lease != null
+                && lease.isAlive();
     }
 
     /** Joins the end of the queue of candidates, with a new lease. */
@@ -150,30 +186,36 @@ public final class LeaderElection implements AutoCloseable {
 
     private void lead(Lease heldLease, long token) {
         heldLease.requireKey(name + "/" + RecipeSupport.number(token));
-        Thread thread = new Thread(() -> run(heldLease, token), "leader-of-" + name);
+        Task task = tasks.get();
+        Thread thread = new Thread(() -> run(task, heldLease, token), "leader-of-" + name);
+        Term term = new Term(thread, task);
         thread.setDaemon(true);
         synchronized (this) {
             if (isClosed) {
                 return;
             }
-            leading = thread;
+            leading = term;
             thread.start();
         }
-        heldLease.onLost(() -> stop(thread));
+        heldLease.onLost(() -> stop(term));
     }
 
     /** Interrupts the task, and waits until it has ended: a client that closes at exit then lets another process lead. */
-    private static void stop(Thread task) {
-        if (task == Thread.currentThread()) {
-            return;
+    private static void stop(Term term) {
+        boolean isOwn = term.thread == Thread.currentThread();
+        if (term.task instanceof CallbackTask callbacks) {
+            callbacks.stop(term.thread);
+        } else if (!isOwn) {
+            term.thread.interrupt();
         }
-        task.interrupt();
-        awaitEnd(task);
+        if (!isOwn) {
+            awaitEnd(term.thread, STOP_TIMEOUT);
+        }
     }
 
     /** Waits on an interrupted thread too, because the next leader must not start beside the task. */
-    private static void awaitEnd(Thread task) {
-        long deadlineNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
+    private static void awaitEnd(Thread task, Duration limit) {
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
         boolean isInterrupted = false;
         while (task.isAlive() && deadlineNanos - System.nanoTime() > 0) {
             try {
@@ -187,7 +229,7 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    private void run(Lease heldLease, long token) {
+    private void run(Task task, Lease heldLease, long token) {
         try {
             // The lease may have expired before this thread began, and the interrupt would come after the task starts.
             if (heldLease.isAlive()) {
@@ -217,22 +259,26 @@ public final class LeaderElection implements AutoCloseable {
     @Override
     public void close() {
         Lease last;
-        Thread task;
+        Term term;
         synchronized (this) {
             isClosed = true;
             last = lease;
-            task = leading;
+            term = leading;
         }
-        if (task != null && last != null && task == Thread.currentThread()) {
+        if (term != null) {
+            stop(term);
+        }
+        if (term != null && last != null && term.thread == Thread.currentThread()) {
             RecipeSupport.thread(() -> {
-                        awaitEnd(task);
+                        awaitEnd(term.thread, STOP_TIMEOUT);
                         last.close();
                     })
                     .start();
+            // The program may end now, before the task has returned and released the lease.
+            Thread exitDelay = RecipeSupport.thread(() -> awaitEnd(term.thread, EXIT_DELAY));
+            exitDelay.setDaemon(false);
+            exitDelay.start();
             return;
-        }
-        if (task != null) {
-            stop(task);
         }
         if (last != null) {
             last.close();

@@ -77,7 +77,9 @@ public final class Lock implements AutoCloseable {
 
     /** @param check runs when the caller is first in the queue, and throws if the lock must be released */
     static Lock acquire(Acquisition call, Duration ttl, BiConsumer<Place, Lease> check) {
-        call.refuseIfHeld(Mode.EXCLUSIVE, ", and locks are not reentrant");
+        call.refuseIfHeld(
+                Mode.EXCLUSIVE,
+                ", and locks are not reentrant; on a pool's thread, an earlier task may hold it: use a Place (RaftClient.takePlace), which belongs to no thread");
         return call.run(left -> {
             Lease lease = call.client.sharedLease(ttl);
             Place place = null;
@@ -152,7 +154,8 @@ public final class Lock implements AutoCloseable {
 
     /**
      * Releases the lock, and waits until the cluster has done so, for the client's timeout at most. If the cluster
-     * cannot be reached, the client tries again in the background, until the lock ends by itself.
+     * cannot be reached, the client tries again in the background. Close a lost lock too, and one whose client is closed:
+     * otherwise the next holder may wait for the TTL.
      */
     @Override
     public void close() {

@@ -4,8 +4,8 @@ import io.raftlite.client.KeyChange;
 import io.raftlite.client.KeyPage;
 import io.raftlite.client.Lease;
 import io.raftlite.client.Place;
-import io.raftlite.client.Transaction;
 import io.raftlite.client.Watch;
+import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.recipes.Acquisition.Mode;
 import java.util.HashSet;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * A shared hold: a permit of a {@link Semaphore}, or the read side of a {@link ReadWriteLock}. It expires 15 seconds
  * after its process ends. Thread-safe.
  *
- * <p>To acquire it, a process joins the queue of the lock with that name, adds a holder's key, and leaves the queue.
+ * <p>To acquire it, a process joins the queue of the lock with that name, and moves its place to the holders.
  *
  * <pre>
  *   reports/00000000000000000057            is first, and waits for a permit
@@ -33,7 +33,8 @@ import java.util.regex.Pattern;
  * clients before release 1.2 do not mark their queue entries as shared, so nobody passes them, and they pass nobody.
  */
 public final class Permit implements AutoCloseable {
-    static final String HOLDERS = "/held-by/";
+    private static final String HELD_BY = "/held-by";
+    static final String HOLDERS = HELD_BY + "/";
 
     /** The number of permits of a read lock. */
     static final int READERS = Integer.MAX_VALUE;
@@ -45,9 +46,11 @@ public final class Permit implements AutoCloseable {
     private static final int PAGE_SIZE = 1_000;
 
     private final Lease lease;
+    private final Place place;
     private final Runnable forget;
 
-    private Permit(Lease lease, Runnable forget) {
+    private Permit(Lease lease, Place place, Runnable forget) {
+        this.place = place;
         this.lease = lease;
         this.forget = forget;
     }
@@ -55,17 +58,16 @@ public final class Permit implements AutoCloseable {
     /** Acquires a permit once there are fewer than {@code permits} holders. */
     static Permit acquire(Acquisition call, int permits) {
         return call.run(left -> {
-            Lease lease = call.client.lease(RecipeSupport.TTL);
+            Lease lease = call.client.sharedLease(RecipeSupport.TTL);
             Place place = null;
             try {
                 place = call.client.takePlace(call.name, call.process + SHARED, lease, RecipeSupport.MAX_WAIT);
                 enter(call, place, lease, permits);
-                call.awaitCleanup(place.closeAsync());
-                // Entering and leaving the queue both wait for the cluster, so the permit may have expired since.
+                // Entering waits for the cluster, so the permit may have expired since.
                 if (!lease.isAlive()) {
                     throw call.lost();
                 }
-                return new Permit(lease, permits == READERS ? call.hold(Mode.READ, lease) : () -> {});
+                return new Permit(lease, place, permits == READERS ? call.hold(Mode.READ, lease) : () -> {});
             } catch (RuntimeException | Error failure) {
                 CompletableFuture<?> ended = lease.closeAsync();
                 call.awaitCleanup(ended, place == null ? ended : place.closeAsync());
@@ -88,11 +90,7 @@ public final class Permit implements AutoCloseable {
                 throw call.stillHeld();
             }
         }
-        Transaction entry = call.client
-                .transaction()
-                .ifVersion(call.name + "/" + number, token)
-                .set(call.name + HOLDERS + number, call.process, lease);
-        if (!call.await(entry.submit()).isDone()) {
+        if (!call.await(place.moveTo(call.name + HELD_BY, call.process))) {
             throw call.lost();
         }
         lease.requireKey(call.name + HOLDERS + number);
@@ -110,13 +108,21 @@ public final class Permit implements AutoCloseable {
                 return permits == READERS || hasPermit(call, others, permits);
             }
             if (NUMBER.matcher(ahead).matches()) {
-                if (entry.isBinary() || !entry.value().endsWith(SHARED)) {
+                if (!entry.isBinary() && entry.value().endsWith(SHARED)) {
+                    others.add(ahead);
+                } else if (mayBeWaiter(call, entry.key())) {
                     return false;
                 }
-                others.add(ahead);
             }
         }
         return false;
+    }
+
+    /** A key that never expires is no waiter. A call that has time learns that from its poll instead. */
+    private static boolean mayBeWaiter(Acquisition call, String key) {
+        return call.waitNanos() > 0
+                || call.await(ProgramFuture.internal(call.client.ttl(key))
+                        .handle((ttl, failure) -> failure != null || ttl.isPresent()));
     }
 
     private static boolean hasPermit(Acquisition call, Set<String> others, int permits) {
@@ -175,5 +181,6 @@ public final class Permit implements AutoCloseable {
     public void close() {
         forget.run();
         lease.close();
+        place.close();
     }
 }

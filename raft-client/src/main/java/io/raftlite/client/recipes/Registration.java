@@ -4,8 +4,15 @@ import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.callbacks.ProgramFuture;
+import io.raftlite.client.text.ClientCodes;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,12 +21,12 @@ import org.slf4j.LoggerFactory;
  * Publishes the address of a service for service discovery, as long as this process lives.
  *
  * <pre>{@code
- * try (Registration here = new Registration(client, "services/search", "http://10.0.0.7:8080")) {
+ * try (Registration here = Registration.withValue(client, "services/search", "host-7", "http://10.0.0.7:8080")) {
  *     server.run();
  * }
  * }</pre>
  *
- * <p>The address is the value of the key {@code services/search/http://10.0.0.7:8080}. Others find all addresses with
+ * <p>The address is the value of the key {@code services/search/host-7}. Others find all addresses with
  * {@code new CachedKeys(client, "services/search/").all().values()}.
  *
  * <p>If the process ends without closing it, the address expires after the time to live (TTL). The same happens if the
@@ -31,16 +38,31 @@ public final class Registration implements AutoCloseable {
 
     private final RaftClient client;
     private final String key;
-    private final String address;
     private final Duration ttl;
+    private final boolean hasValue;
 
     // Guarded by this object.
-    private Lease lease;
+    private String value;
+
+    /** The lease that has the key. */
+    private @Nullable Lease owner;
+
+    /** The lease of the last write. */
+    private @Nullable Lease latest;
+
+    /** Each write waits for the one before. */
+    private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
+
+    /** Whether a write has failed that may still arrive. The next one then takes a new lease, and ends the old. */
+    private boolean isUncertain;
+
+    private boolean isRestoring;
     private boolean isRegistered;
     private boolean isClosed;
 
     /**
-     * Registers an address, and returns when others can see it. Its time to live is 15 seconds.
+     * Registers an address, and returns when others can see it. Its time to live is 15 seconds. The key is the service, a slash and the
+     * address. If somebody deletes it, or a second copy with the same address ends, it stays deleted; see {@link #withValue}.
      *
      * @param service the name of the service, a key
      * @param address one word without {@code =}
@@ -52,73 +74,197 @@ public final class Registration implements AutoCloseable {
 
     /** Registers an address with another time to live: 1 second to 365 days. */
     public Registration(RaftClient client, String service, String address, Duration ttl) {
+        this(client, key(service, address), address, ttl, /* hasValue= */ false);
+    }
+
+    private Registration(RaftClient client, String key, String value, Duration ttl, boolean hasValue) {
         this.client = Objects.requireNonNull(client, "client");
-        this.key = Objects.requireNonNull(service, "service") + "/" + Objects.requireNonNull(address, "address");
-        this.address = address;
-        this.ttl = ttl;
-        this.lease = client.lease(ttl);
-        boolean isDone = false;
+        this.key = key;
+        this.value = Objects.requireNonNull(value, "value");
+        this.ttl = Objects.requireNonNull(ttl, "ttl");
+        this.hasValue = hasValue;
         try {
-            RecipeSupport.await(client.transaction().set(key, address, lease).submit());
-            isDone = true;
-        } finally {
-            if (!isDone) {
-                // Do not wait for the release: it would double the timeout when the cluster is unreachable.
+            RecipeSupport.await(write(Optional.of(value)));
+        } catch (RuntimeException failure) {
+            // Do not wait for the release: it would double the timeout when the cluster is unreachable.
+            for (Lease lease : stop()) {
                 var unused = lease.closeAsync();
             }
+            throw failure;
         }
-        isRegistered = true;
-        lease.onLost(this::registerAgain);
     }
 
-    /** Returns whether others can see the address now. */
+    private static String key(String service, String instance) {
+        return Objects.requireNonNull(service, "service") + "/"
+                + Objects.requireNonNull(instance, "address or instance");
+    }
+
+    /**
+     * Registers a value that can {@linkplain #update change}, and returns when others can see it. Its time to live is 15 seconds. If its key
+     * disappears, it comes back within about a third of that.
+     *
+     * @param instance the end of the key, after the service and a slash
+     * @param value any text, such as an address or a status in JSON
+     * @throws RaftClientException if it could not be registered
+     */
+    public static Registration withValue(RaftClient client, String service, String instance, String value) {
+        return withValue(client, service, instance, value, RecipeSupport.TTL);
+    }
+
+    /** Like the other method, with another time to live: 1 second to 365 days. */
+    public static Registration withValue(
+            RaftClient client, String service, String instance, String value, Duration ttl) {
+        return new Registration(client, key(service, instance), value, ttl, /* hasValue= */ true);
+    }
+
+    /**
+     * Changes the value, and returns when others can see it.
+     *
+     * @throws RaftClientException if that has failed. A value that the cluster will never take, such as one that is too large, is dropped. Any other is
+     *     published in the background as soon as possible. Without a session, it may also show for a moment after a later value
+     * @throws IllegalStateException unless this registration is from {@link #withValue}
+     */
+    public void update(String newValue) {
+        if (!hasValue) {
+            throw new IllegalStateException(
+                    "only a registration from Registration.withValue has a value that can change");
+        }
+        RecipeSupport.await(write(Optional.of(newValue)));
+    }
+
+    /** Returns whether others can see the registration now, unless its key was deleted since the last renewal. */
     public synchronized boolean isRegistered() {
-        return isRegistered && lease.isAlive();
+        return isRegistered && owner != null && owner.isAlive();
     }
 
-    private void registerAgain() {
-        Lease next;
+    /** @param next empty to write the present value again */
+    private CompletableFuture<?> write(Optional<String> next) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<?> before;
         synchronized (this) {
-            isRegistered = false;
-            if (isClosed) {
-                return;
-            }
-            try {
-                lease = client.lease(ttl);
-            } catch (RaftClientException clientIsClosed) {
-                return;
-            }
-            next = lease;
+            before = lastWrite;
+            lastWrite = ended;
         }
-        var unused = ProgramFuture.internal(
-                        client.transaction().set(key, address, next).submit())
-                .whenComplete((done, failure) -> registered(next, failure));
+        return before.thenCompose(done -> send(next)).whenComplete((done, failure) -> ended.complete(null));
     }
 
-    private void registered(Lease heldLease, @Nullable Throwable failure) {
+    private CompletableFuture<?> send(Optional<String> next) {
+        Lease lease;
+        String text;
         synchronized (this) {
-            isRegistered = failure == null;
             if (isClosed) {
-                return;
+                throw new RaftClientException.Unavailable(
+                        "the registration is closed; nothing was done", ClientCodes.CLOSED, "register again");
+            }
+            isRestoring &= next.isPresent();
+            text = next.orElse(value);
+            lease = owner != null && owner.isAlive() && !isUncertain ? owner : client.lease(ttl);
+            latest = lease;
+        }
+        return CompletableFuture.completedFuture(client.transaction())
+                .thenCompose(write ->
+                        ProgramFuture.internal(write.set(key, text, lease).submit()))
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        onWritten(lease, text);
+                    } else {
+                        onFailed(lease, next, Objects.requireNonNullElse(failure.getCause(), failure));
+                    }
+                });
+    }
+
+    private void onWritten(Lease lease, String text) {
+        Lease previous;
+        boolean wasUncertain;
+        synchronized (this) {
+            wasUncertain = isUncertain;
+            previous = owner;
+            owner = lease;
+            value = text;
+            isUncertain = false;
+            isRegistered = true;
+        }
+        if (lease != previous) {
+            lease.monitorKey(key, this::onChecked);
+            lease.onLost(() -> restore(Runnable::run));
+        }
+        if (previous != null && lease != previous) {
+            // Until the old lease has ended, the uncertain write may arrive and take the key back.
+            var unused = ProgramFuture.internal(previous.closeAsync()).whenComplete((ended, failure) -> {
+                if (wasUncertain && hasValue) {
+                    restore(Runnable::run);
+                }
+            });
+        }
+    }
+
+    private void onFailed(Lease lease, Optional<String> next, Throwable failure) {
+        boolean isDropped;
+        boolean isOwner;
+        synchronized (this) {
+            isDropped = isClosed || owner == null || (next.isPresent() && !mayPass(failure));
+            isOwner = lease == owner;
+            // The key may have moved to the lease that ends below.
+            isRegistered &= isOwner || !(failure instanceof RaftClientException.OutcomeUnknown);
+            if (!isDropped) {
+                value = next.orElse(value);
+                isUncertain |= failure instanceof RaftClientException.OutcomeUnknown;
             }
         }
-        if (failure == null) {
-            heldLease.onLost(this::registerAgain);
-        } else {
+        if (!isOwner) {
+            var unused = lease.closeAsync();
+        }
+        if (!isDropped) {
             logger.warn("not registered, tries again key={} reason={}", key, failure.getMessage());
-            heldLease.close();
-            RecipeSupport.retryLater(this::registerAgain);
+            restore(RecipeSupport::retryLater);
         }
     }
 
-    /** Removes the address, and waits until the cluster has done so, for the client's timeout at most. */
+    private static boolean mayPass(Throwable failure) {
+        return failure instanceof RaftClientException reason
+                && (reason.isRetryable()
+                        || reason instanceof RaftClientException.OutcomeUnknown
+                        || reason.code().equals(ErrorCodes.LEASE_EXPIRED));
+    }
+
+    private void onChecked(boolean exists) {
+        synchronized (this) {
+            if (isRegistered && !exists) {
+                logger.warn("the key of a registration was deleted key={} comesBack={}", key, hasValue);
+            }
+            isRegistered = exists;
+        }
+        if (!exists && hasValue) {
+            restore(Runnable::run);
+        }
+    }
+
+    /** Writes the value again, unless that is about to happen. It ends when the client is closed. */
+    private void restore(Executor when) {
+        synchronized (this) {
+            if (isRestoring) {
+                return;
+            }
+            isRestoring = true;
+        }
+        when.execute(() -> {
+            var unused = write(Optional.empty());
+        });
+    }
+
+    /** Removes the key, and waits until the cluster has done so, for the client's timeout at most. */
     @Override
     public void close() {
-        Lease last;
-        synchronized (this) {
-            isClosed = true;
-            last = lease;
-        }
-        last.close();
+        CompletableFuture<?>[] ends = stop().stream()
+                .map(lease -> ProgramFuture.internal(lease.closeAsync()))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(ends).exceptionally(unreachable -> null).join();
+    }
+
+    /** Returns the leases that may have the key. */
+    private synchronized List<Lease> stop() {
+        isClosed = true;
+        return Stream.concat(Stream.ofNullable(owner), Stream.ofNullable(latest))
+                .toList();
     }
 }

@@ -20,6 +20,7 @@ import io.raftlite.client.recipes.Lock;
 import io.raftlite.client.recipes.Semaphore;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,6 +141,28 @@ final class CallbackTable {
                     lease.requireKey(name);
                     return lease::onLost;
                 }),
+                new Row("Lease.monitorKey(String,Consumer)", t -> {
+                            Lease lease = t.openLease(t.ttl);
+                            return callback -> lease.monitorKey(unique(), exists -> callback.run());
+                        })
+                        .onlyAtSuccess("only a renewal has a report"),
+                new Row(
+                                "LeaderElection.withCallbacks(RaftClient,String,String,LongConsumer,Runnable)",
+                                t -> callback -> LeaderElection.withCallbacks(
+                                        t.store, unique(), "me", token -> callback.run(), () -> {}))
+                        .onlyAtSuccess("only a leader gets a callback"),
+                new Row(
+                                "LeaderElection.withCallbacks(RaftClient,String,String,LongConsumer,Runnable,Duration)",
+                                t -> callback -> LeaderElection.withCallbacks(
+                                        t.store,
+                                        unique(),
+                                        "me",
+                                        token -> {
+                                            throw new IllegalStateException("ends the term");
+                                        },
+                                        callback,
+                                        NEVER))
+                        .onlyAtSuccess("only a leader gets a callback"),
                 future("Lease.opened()", t -> t.store.lease(NEVER).opened()),
                 future("Lease.closeAsync()", t -> t.openLease(NEVER), Lease::closeAsync),
                 new Row(
@@ -179,6 +202,13 @@ final class CallbackTable {
                             };
                         })
                         .variant("behind a holder"),
+                future(
+                        "Place.moveTo(String,String)",
+                        t -> {
+                            String queue = unique();
+                            return Map.entry(queue + "/moved", t.enqueue(queue));
+                        },
+                        place -> place.getValue().moveTo(place.getKey(), "me")),
                 future("Place.closeAsync()", t -> t.enqueue(unique()), Place::closeAsync));
     }
 

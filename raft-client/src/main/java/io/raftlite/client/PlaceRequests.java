@@ -1,0 +1,243 @@
+package io.raftlite.client;
+
+import io.raftlite.client.calls.ClientContext;
+import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RequestOptions;
+import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ErrorCodes;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransactionResult;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the requests that take, poll and remove one {@link Place}, which decides when. The place is taken either in the session or with an
+ * idempotency key, and never changes that way while an outcome is unknown: it could get two keys. Thread-safe.
+ */
+final class PlaceRequests {
+    /** What the cluster has said of a place. */
+    enum Rank {
+        FIRST,
+        WAITING,
+        /** A key is before it, which need not be a waiter. */
+        PROBABLY_WAITING,
+        /** The result is an old one. */
+        UNKNOWN
+    }
+
+    private final ClientContext cluster;
+    private final String queue;
+    private final String text;
+    private final Lease lease;
+
+    /** The cluster incarnation of the token. In another one, the same token belongs to another client. */
+    private final KnownIncarnation incarnation = new KnownIncarnation();
+
+    /** The number of requests that may have taken the place: all but those that certainly failed. */
+    private final AtomicInteger possibleEnqueues = new AtomicInteger();
+
+    /** The result of the only request in the session; null if the place uses an idempotency key. */
+    private volatile @Nullable CompletableFuture<Rank> inSession;
+
+    /** The fencing token; 0 until the cluster has assigned it. */
+    private volatile long token;
+
+    private volatile @Nullable String otherQueue;
+    private @Nullable ClientRequest keyed;
+
+    PlaceRequests(ClientContext cluster, String queue, String text, Lease lease) {
+        this.cluster = cluster;
+        this.queue = queue;
+        this.text = text;
+        this.lease = lease;
+        this.inSession = cluster.commands().acquiresInSession() ? new CompletableFuture<>() : null;
+    }
+
+    long token() {
+        return token;
+    }
+
+    /** Counts the next call of {@link #enqueue}, before a concurrent removal can conclude that there is nothing to remove. */
+    void announceEnqueue() {
+        possibleEnqueues.incrementAndGet();
+    }
+
+    /**
+     * Takes the place at the end of the queue; when repeated, it finds the same one.
+     *
+     * @param onUnknown is notified while the outcome stays unknown
+     */
+    CompletableFuture<Rank> enqueue(Consumer<RaftClientException> onUnknown) {
+        CompletableFuture<Rank> result = inSession;
+        if (result == null) {
+            return counted(send(keyed(), Duration.ZERO));
+        }
+        if (result.isDone()) {
+            return result;
+        }
+        StoreTransaction.Step append = new StoreTransaction.Step(
+                StoreTransaction.Action.APPEND,
+                queue + "/",
+                Content.of(text),
+                HexFormat.fromHexDigitsToLong(lease.id()),
+                0);
+        ClientRequest frame = ClientRequest.transaction(new StoreTransaction(List.of(), List.of(append)))
+                .of(incarnation);
+        var unused = counted(cluster.commands().sendUntilKnown(frame, unknown -> {
+                    onUnknown.accept(unknown);
+                    return !lease.isOver();
+                }))
+                .whenComplete((rank, failure) -> {
+                    if (failure == null) {
+                        result.complete(rank);
+                    } else {
+                        onSessionFailure(ClientFutures.toClientException(failure));
+                        result.completeExceptionally(failure);
+                    }
+                });
+        return result;
+    }
+
+    private void onSessionFailure(RaftClientException reason) {
+        if (!(reason instanceof RaftClientException.OutcomeUnknown)) {
+            inSession = null;
+        } else if (!lease.isOver() && !cluster.caller().isClosed()) {
+            // The session has ended with the result. Only the end of the lease can remove a place whose token nobody
+            // knows.
+            lease.abandon(reason);
+        }
+    }
+
+    boolean usesSession() {
+        return inSession != null;
+    }
+
+    private synchronized ClientRequest keyed() {
+        if (keyed == null) {
+            keyed = ClientRequest.post(ApiRoute.LOCK, path(queue) + "?lease=" + lease.id(), text)
+                    .keyed(UUID.randomUUID().toString())
+                    .of(incarnation);
+        }
+        return keyed;
+    }
+
+    private CompletableFuture<Rank> counted(CompletableFuture<NodeResponse> enqueue) {
+        return enqueue.whenComplete((response, failure) -> {
+                    if (failure != null
+                            && !(ClientFutures.toClientException(failure)
+                                    instanceof RaftClientException.OutcomeUnknown)) {
+                        possibleEnqueues.decrementAndGet();
+                    }
+                })
+                .thenApply(this::read);
+    }
+
+    CompletableFuture<Rank> poll(Duration wait) {
+        return send(
+                        ClientRequest.get(ApiRoute.LOCK, path(queue) + "/" + token)
+                                .with(RequestOptions.waiting(wait)),
+                        wait)
+                .thenApply(this::read);
+    }
+
+    private Rank read(NodeResponse response) {
+        if (response.done().isEmpty()) {
+            token = Json.number(response.json(), "token");
+            return Json.isTrue(response.json(), "held") ? Rank.FIRST : Rank.WAITING;
+        }
+        CommandFrames.Done done = response.done().get();
+        StoreTransactionResult.Item appended =
+                StoreTransactionResult.decode(done.bytes()).items().get(0);
+        token = appended.version();
+        return done.replayed() ? Rank.UNKNOWN : appended.value().isEmpty() ? Rank.FIRST : Rank.PROBABLY_WAITING;
+    }
+
+    /** Begins a transaction that changes nothing unless the place is still in its queue. */
+    Transaction ifPresent() {
+        return new Transaction(cluster, incarnation).ofPlace().ifVersion(key(queue), token);
+    }
+
+    /** Returns the transaction that moves the place. From now on, a removal includes the new key. */
+    Transaction move(String other, String otherText) {
+        if (!other.startsWith(queue + "/")) {
+            throw new IllegalArgumentException(
+                    "a place can move only to a queue below its own, such as '" + queue + "/held-by'");
+        }
+        Transaction move = ifPresent().set(key(other), otherText, lease).delete(key(queue));
+        otherQueue = other;
+        return move;
+    }
+
+    /**
+     * Removes the place, also after the client was closed. If its token is not known, that is found first.
+     *
+     * @param mayBatch false after a failure, because a proxy or an older node may take only single requests
+     */
+    CompletableFuture<?> remove(boolean mayBatch) {
+        CompletableFuture<Rank> pending = inSession;
+        if (token == 0
+                && (possibleEnqueues.get() == 0
+                        || (lease.isOver() && !cluster.caller().isClosed()))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (token == 0 && pending == null) {
+            announceEnqueue();
+            pending = counted(cluster.leader().orAfterClose(send(keyed(), Duration.ZERO), keyed()));
+        }
+        if (token == 0) {
+            return Objects.requireNonNull(pending).thenCompose(rank -> delete(mayBatch));
+        }
+        return delete(mayBatch);
+    }
+
+    private CompletableFuture<NodeResponse> delete(boolean mayBatch) {
+        String other = otherQueue;
+        if (mayBatch && usesSession()) {
+            return send(
+                            ClientRequest.command("DEL " + key(queue) + (other == null ? "" : " " + key(other)))
+                                    .repeatable(),
+                            Duration.ZERO)
+                    .exceptionallyCompose(failure -> delete(/* mayBatch= */ false));
+        }
+        // In this order, a late move finds no place.
+        return other == null ? deleteIn(queue) : deleteIn(queue).thenCompose(done -> deleteIn(other));
+    }
+
+    private CompletableFuture<NodeResponse> deleteIn(String name) {
+        ClientRequest request =
+                ClientRequest.delete(ApiRoute.LOCK, path(name) + "/" + token).of(incarnation);
+        return cluster.leader().orAfterClose(send(request, Duration.ZERO), request);
+    }
+
+    /** Returns whether the queue certainly lacks this place after a failed removal. A refusal alone does not show that. */
+    boolean isAbsent(RaftClientException reason) {
+        return reason.code().equals(ErrorCodes.CLUSTER_REPLACED)
+                || reason.code().equals(ErrorCodes.LEASE_EXPIRED)
+                || possibleEnqueues.get() == 0;
+    }
+
+    private CompletableFuture<NodeResponse> send(ClientRequest request, Duration wait) {
+        return cluster.leader().sendAndWait(request.of(incarnation), wait);
+    }
+
+    private String key(String name) {
+        return StoreTransaction.appendedKey(name + "/", token);
+    }
+
+    private static String path(String name) {
+        return StoreRequests.encode(name).replace("%2F", "/");
+    }
+}

@@ -1,0 +1,73 @@
+package io.raftlite.client.calls;
+
+import io.raftlite.client.RaftClientException;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ErrorCodes;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one numbered write of a session again until its outcome is known, beyond the client's timeout. Its number stays in use meanwhile,
+ * so the cluster keeps its result. Attempts run one after the other, so no lock is needed.
+ */
+final class PersistentSender implements BoundedSendQueue.Sender {
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    /** A cluster that responds serves other writes, which this number must not hold up for long. */
+    private static final int MAX_REFUSALS = 50;
+
+    /** After these, no attempt can return the result. */
+    private static final Set<String> FINAL = Set.of(
+            ErrorCodes.SESSION_EXPIRED,
+            ErrorCodes.ALREADY_SEEN,
+            ErrorCodes.CLUSTER_REPLACED,
+            ErrorCodes.RESTORED,
+            ErrorCodes.LEASE_EXPIRED);
+
+    private final LeaderCaller leader;
+    private final Predicate<RaftClientException> keepsTrying;
+    private @Nullable RaftClientException unknown;
+    private int refusals;
+
+    PersistentSender(LeaderCaller leader, Predicate<RaftClientException> keepsTrying) {
+        this.leader = leader;
+        this.keepsTrying = keepsTrying;
+    }
+
+    @Override
+    public CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline) {
+        CompletableFuture<NodeResponse> result = new CompletableFuture<>();
+        attempt(request, deadline, result);
+        return result;
+    }
+
+    private void attempt(ClientRequest request, Deadline deadline, CompletableFuture<NodeResponse> result) {
+        var unused = leader.send(request, deadline).whenComplete((response, failure) -> {
+            if (failure == null) {
+                result.complete(response);
+                return;
+            }
+            RaftClientException reason = ClientFutures.toClientException(failure);
+            boolean isUnknown = reason instanceof RaftClientException.OutcomeUnknown;
+            RaftClientException first = unknown == null && isUnknown ? reason : unknown;
+            unknown = first;
+            refusals += isUnknown || reason instanceof RaftClientException.Unavailable ? 0 : 1;
+            if (first == null) {
+                result.completeExceptionally(reason);
+            } else if (FINAL.contains(reason.code())
+                    || refusals > MAX_REFUSALS
+                    || leader.caller().isClosed()
+                    || !keepsTrying.test(first)) {
+                result.completeExceptionally(new RaftClientException.OutcomeUnknown(
+                        String.valueOf(first.getMessage()), reason.code(), first.hint()));
+            } else {
+                leader.caller().later(PAUSE.toNanos(), () -> attempt(request, leader.deadline(), result));
+            }
+        });
+    }
+}
