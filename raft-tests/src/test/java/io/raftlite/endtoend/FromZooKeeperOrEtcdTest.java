@@ -214,4 +214,17 @@ class FromZooKeeperOrEtcdTest {
         }
         return RunningProcess.start(directory, List.of("python3", "-u", "-c", Readme.onPorts(program, nodes.ports())));
     }
+
+    @Test
+    void shedlock_extends_only_a_lock_that_it_still_has() throws Exception {
+        LockProvider provider = (LockProvider) example("RaftLockProvider", client);
+        SimpleLock longer = provider.lock(job("long", HOUR, Duration.ZERO))
+                .orElseThrow()
+                .extend(HOUR, Duration.ZERO)
+                .orElseThrow();
+
+        client.delete("shedlock/long").join();
+
+        assertThat(longer.extend(HOUR, Duration.ZERO)).isEmpty();
+    }
 }
