@@ -33,11 +33,7 @@ class LostLeaseTest {
 
     @Test
     void a_permit_that_is_lost_while_its_waiter_leaves_the_queue_is_not_returned() throws Exception {
-        node.on(
-                        "/api/v1/txn",
-                        new Response(200, "{\"results\":[{\"key\":\"a\",\"version\":42}],\"index\":42,\"term\":1}"))
-                .on("/api/v1/kv", new Response(200, "{\"items\":[]}"))
-                .silentFor("/api/v1/locks/catalogue/41");
+        node.on("/api/v1/kv", new Response(200, "{\"items\":[]}")).silentFor("/api/v1/txn");
         CompletableFuture<Permit> permit = CompletableFuture.supplyAsync(
                 () -> ReadWriteLock.read(client, "catalogue", Duration.ofMinutes(1)), task -> new Thread(task).start());
         node.awaitSilenced();
