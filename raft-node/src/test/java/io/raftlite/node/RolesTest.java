@@ -123,6 +123,8 @@ class RolesTest {
     private static final Set<String> HARMLESS_TO_REPEAT = Set.of(
             "POST /api/v1/machine/read",
             "POST /api/v1/sessions",
+            "POST /api/v1/subscriptions",
+            "POST /api/v1/subscriptions/{subscription}",
             "DELETE /api/v1/leases",
             "POST /api/v1/transfer",
             "POST /api/v1/snapshot",

@@ -104,8 +104,11 @@ final class SubscriptionHandlers {
     }
 
     private static List<JsonBody> parse(ApiRequest request) {
-        List<JsonBody> wanted = JsonBody.parse(request.body(), FORM, Map.of("watches", JsonBody.Kind.OBJECTS), WATCHES)
-                .objects("watches");
+        JsonBody body = JsonBody.parse(request.body(), FORM, Map.of("watches", JsonBody.Kind.OBJECTS), WATCHES);
+        if (!body.has("watches")) {
+            throw new IllegalArgumentException(FORM);
+        }
+        List<JsonBody> wanted = body.objects("watches");
         for (JsonBody watch : wanted) {
             long number = watch.requireNumber("watch");
             if (!isCanceled(watch) && watch.has("key") == watch.has("prefix")) {

@@ -29,7 +29,7 @@ class SubscriptionTest {
         HttpRequest request = HttpRequest.newBuilder(
                         node.node().config().advertise().resolve(PATH))
                 .version(HttpClient.Version.HTTP_1_1)
-                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"watches\":[]}"))
                 .build();
         body = HttpClient.newHttpClient()
                 .send(request, HttpResponse.BodyHandlers.ofLines())
