@@ -121,7 +121,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
         List<Token> tokens = new ArrayList<>();
         for (NodeStatus node : NodeStatuses.reachable(StatusCollector.status(cluster))) {
             JsonObject clients = cluster.callIfSupported(
-                            node.url(), ClientRequest.get(ApiRoute.CLIENTS, "?details=true"))
+                            node.url(), ClientRequest.get(ApiRoute.CLIENTS, "?byToken=true"))
                     .orElseGet(JsonObject::new);
             for (JsonObject one : Json.objects(clients, "tokens")) {
                 tokens.add(new Token(

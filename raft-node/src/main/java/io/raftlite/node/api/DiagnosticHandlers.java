@@ -63,7 +63,7 @@ final class DiagnosticHandlers {
                 .put("addresses", busiest)
                 .put("reads", reads)
                 .putIf(
-                        request.has(Parameter.DETAILS),
+                        request.has(Parameter.BY_TOKEN),
                         "tokens",
                         request.sender().rights().isAdminOfAllGroups() ? tokens() : List.of())
                 .response();

@@ -67,7 +67,7 @@ public final class NodeApi implements HttpHandler {
                         "GET",
                         ApiRoute.CLIENTS.path(),
                         blocking(node, request -> DiagnosticHandlers.clients(node, request)),
-                        Parameter.DETAILS),
+                        Parameter.BY_TOKEN),
                 new Route(
                         Permission.ADMIN_ALL,
                         "GET",

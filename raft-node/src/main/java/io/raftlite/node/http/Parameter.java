@@ -24,6 +24,7 @@ public enum Parameter {
     BINARY("binary", Type.BOOLEAN),
     CHECK("check", Type.TEXT),
     RESUME("resume", Type.BOOLEAN),
+    BY_TOKEN("byToken", Type.BOOLEAN),
     WAIT("wait", Type.DURATION),
     FROM("from", Type.NUMBER),
     /** Usually a header, which wins over the query. */
