@@ -14,7 +14,6 @@ import io.raftlite.client.http.RetryPolicy.Step;
 import io.raftlite.client.http.SseReader.Event;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.ClientCodes;
-import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
 import java.net.URI;
@@ -22,12 +21,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -57,6 +52,7 @@ final class WatchFeed {
     private static final Logger logger = LoggerFactory.getLogger(WatchFeed.class);
 
     private static final int MAX_INBOX_CHARACTERS = 1 << 20;
+    private static final int EVENT_BYTES = 120;
     private static final long SLOW_NANOS = 500_000;
 
     /**
@@ -68,12 +64,9 @@ final class WatchFeed {
 
     static final long NOW = -1;
 
-    /** The memory that {@link #known} needs for a key, without its characters. */
-    private static final int ENTRY_BYTES = 120;
-
     private final KeyRange range;
     private final boolean isShared;
-    private final long maxKnownBytes;
+    private final WatchedKeys keys;
     private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
     private final ClientContext cluster;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
@@ -92,41 +85,11 @@ final class WatchFeed {
     private volatile RaftClientException reason =
             new Unavailable("no node has responded", ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
 
-    /**
-     * What is known of a key that has a value.
-     *
-     * @param version the index of its last change
-     * @param hash shows whether a read found another value: a restore gives keys new versions and leaves most values
-     */
-    private record Known(long version, long hash) {
-        private static final long FACTOR = 0x100000001b3L;
-
-        private static Known of(KeyChange change) {
-            // FNV-1a with 64 bits: those of String.hashCode are too few to distinguish all values.
-            long hash = 0xcbf29ce484222325L;
-            for (byte next : change.bytes().orElseThrow()) {
-                hash = (hash ^ Byte.toUnsignedInt(next)) * FACTOR;
-            }
-            return new Known(change.index(), hash);
-        }
-    }
-
-    private Map<String, Known> known = new HashMap<>();
-    private long knownBytes;
-    /** Whether {@link #known} has only keys whose change a read has seen before the stream. */
-    private boolean hasTooMany;
-
-    /** Whether {@link #known} has all keys; else the deletion of any other key is reported, too. */
-    private boolean knowsAll;
-
     /** Whether the keys must be read when the next stream begins. */
     private volatile boolean mustRead;
 
     /** Whether the last event took so long that the next must not run on the thread of the stream. */
     private volatile boolean isSlow;
-
-    /** Whether the differences that a read of all keys finds are reported to the listeners. */
-    private boolean reportsDifferences;
 
     private long position;
 
@@ -153,12 +116,10 @@ final class WatchFeed {
         this.range = range;
         this.incarnation = start.incarnation();
         this.position = after == 0 ? NOW : after;
-        this.reportsDifferences = after == 0;
+
         this.isShared = after == NOW;
-        this.maxKnownBytes = maxKnownBytes;
-        this.hasTooMany = maxKnownBytes == 0;
-        this.mustRead = !hasTooMany;
-        this.knowsAll = after <= 0 && !hasTooMany;
+        this.keys = new WatchedKeys(range, cluster.leader(), after, maxKnownBytes);
+        this.mustRead = !keys.hasTooMany();
         this.cluster = cluster;
         this.streams = streams;
     }
@@ -247,7 +208,7 @@ final class WatchFeed {
             if (inboxCharacters > MAX_INBOX_CHARACTERS) {
                 return false;
             }
-            inboxCharacters += ENTRY_BYTES + event.characters;
+            inboxCharacters += EVENT_BYTES + event.characters;
             inbox.add(() -> take(event));
             return true;
         }
@@ -347,7 +308,7 @@ final class WatchFeed {
     private Duration onFailure(String source, Throwable failure) {
         // Each page of the first read has had the whole timeout.
         if (failure instanceof OutOfMemoryError || (latest == null && responded.isDone())) {
-            known = new HashMap<>();
+            keys.release();
             end(ClientFutures.toClientException(failure));
         }
         String message = String.valueOf(failure.getMessage());
@@ -375,13 +336,12 @@ final class WatchFeed {
     }
 
     private void resync() {
-        if (hasTooMany) {
+        if (keys.hasTooMany()) {
             endAtGap();
         }
         position = NOW;
         mustRead = true;
-        reportsDifferences = true;
-        knowsAll = true;
+        keys.onGap();
     }
 
     private void endAtGap() {
@@ -450,7 +410,7 @@ final class WatchFeed {
 
     private boolean take(Event event) {
         synchronized (inbox) {
-            inboxCharacters -= ENTRY_BYTES + event.characters;
+            inboxCharacters -= EVENT_BYTES + event.characters;
         }
         if (isFirstEvent && !event.disks.isEmpty()) {
             incarnation.update(event.disks);
@@ -466,7 +426,7 @@ final class WatchFeed {
             return true;
         }
         if (!event.changes.isEmpty()) {
-            read(event, changes);
+            keys.take(event, changes);
         } else if (!isFirstEvent || position == NOW) {
             confirmedNanos = System.nanoTime();
         }
@@ -487,7 +447,7 @@ final class WatchFeed {
         latest = update;
         List<Watch> all = List.copyOf(watches);
         all.forEach(watch -> watch.take(update));
-        if (hasTooMany && !isShared) {
+        if (keys.hasTooMany() && !isShared) {
             // The feed waits for the listener, or the last change of every key would pile up here.
             isSlow = true;
             all.forEach(Watch::deliver);
@@ -502,86 +462,17 @@ final class WatchFeed {
         return continues;
     }
 
-    /** Reads all keys, and adds the differences if they are reported. The first read reports each page at once. */
+    /** The first read reports each page at once. */
     private void read(long index, List<KeyChange> changes) {
-        long bound = position == NOW ? index : position;
-        Map<String, Known> found = new HashMap<>();
-        long foundBytes = 0;
-        Optional<String> next = Optional.of("");
-        while (next.isPresent() && !isClosed) {
-            KeyPage page =
-                    StoreRequests.page(ClientFutures.await(cluster.leader().send(range.read(next.get())))
-                            .json());
-            for (KeyPage.Item item : page.items()) {
-                // What has changed after the bound comes in the stream.
-                if (range.contains(item.key()) && (knowsAll || item.version() <= bound)) {
-                    Known last = known.get(item.key());
-                    KeyChange change = item.asChange();
-                    Known now = Known.of(change);
-                    if (!hasTooMany) {
-                        found.put(item.key(), now);
-                        foundBytes += bytes(item.key());
-                    }
-                    if (reportsDifferences && (last == null || last.hash != now.hash)) {
-                        changes.add(change);
-                    }
-                }
-            }
-            if (foundBytes > maxKnownBytes && latest != null) {
-                endAtGap();
-            } else if (foundBytes > maxKnownBytes && !hasTooMany) {
-                forget(found, bound);
-            }
+        boolean fits = keys.readAll(index, position == NOW ? index : position, changes, () -> {
             if (latest == null) {
                 watches.forEach(watch -> changes.forEach(watch::deliver));
                 changes.clear();
             }
-            next = range.isPrefix() && (reportsDifferences || !hasTooMany) ? page.next() : Optional.empty();
-        }
-        if (reportsDifferences) {
-            known.keySet().stream()
-                    .filter(key -> !found.containsKey(key))
-                    .forEach(key -> changes.add(new KeyChange(key, Optional.empty(), index)));
-        }
-        known = found;
-        knownBytes = foundBytes;
-    }
-
-    private static int bytes(String key) {
-        return ENTRY_BYTES + key.length();
-    }
-
-    /** Keeps only the keys whose change after an index was read, because the stream will repeat it. */
-    private void forget(Map<String, Known> keys, long index) {
-        keys.values().removeIf(key -> key.version <= index);
-        hasTooMany = true;
-        knowsAll = false;
-    }
-
-    /** Adds the changes of an event, except for those that a read has already seen. */
-    private void read(Event event, List<KeyChange> changes) {
-        Set<String> changed = new HashSet<>();
-        for (JsonObject change : event.changes) {
-            long index = Json.optionalNumber(change, "index").orElse(event.index);
-            String key = Json.string(change, "key");
-            boolean isDeleted = Json.isTrue(change, "deleted");
-            Known last = known.get(key);
-            boolean wasRead = last == null ? isDeleted && knowsAll : last.version >= index;
-            // A transaction may change a key several times.
-            if (wasRead && !changed.contains(key)) {
-                continue;
-            }
-            changed.add(key);
-            KeyChange next = new KeyChange(key, StoreValues.of(change), index, StoreValues.isBinary(change));
-            if (!isDeleted && !hasTooMany) {
-                knownBytes += known.put(key, Known.of(next)) == null ? bytes(key) : 0;
-            } else if (known.remove(key) != null) {
-                knownBytes -= bytes(key);
-            }
-            changes.add(next);
-        }
-        if (knownBytes > maxKnownBytes && !hasTooMany) {
-            forget(known, event.index);
+            return !isClosed;
+        });
+        if (!fits) {
+            endAtGap();
         }
     }
 }
