@@ -33,8 +33,8 @@ final class LayersTest {
             "client.recipes", List.of("client", "client.callbacks", "common"),
             "testing", List.of("node", "node.store", "client", "replica", "common"));
 
-    /** The parts of the transport and the client that the node may use. */
-    private static final Set<String> OPEN_TO_THE_NODE = Set.of("http", "http.codec", "client");
+    /** The parts of the transport and the client that the node may use. Its I/O threads also read the sockets of peers. */
+    private static final Set<String> OPEN_TO_THE_NODE = Set.of("http", "http.codec", "http.socket", "client");
 
     /** Returns the packages of the diagram, in the order in which one reads it. */
     private static List<String> diagram() throws IOException {

@@ -605,7 +605,7 @@ class RecipesTest {
             client.deletePrefix("deleted/").join();
 
             await().atMost(LONG).until(() -> !permit.isHeld() && !reader.isHeld() && !writer.isHeld());
-            assertThat(deleted.isRegistered()).as("keeps its lease").isTrue();
+            await().atMost(LONG).until(() -> !deleted.isRegistered());
             assertThat(client.count("deleted/").join()).isZero();
             assertThat(spared.isHeld()).isTrue();
         }

@@ -44,6 +44,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -199,7 +200,7 @@ class OwnExecutorTest {
             case "CachedKeys" -> new CachedKeys(client, TICK);
             case "Lock" -> Lock.acquire(client, unique(), NEVER);
             case "Permit" -> Semaphore.acquire(client, unique(), 1, NEVER);
-            case "Registration" -> new Registration(client, unique(), "here");
+            case "Registration" -> Registration.withValue(client, unique(), "here", "up");
             case "LeaderElection" -> new LeaderElection(client, unique(), "me", token -> {});
             case "ClusterStatus" -> client.admin().status();
             case "MovePlan" -> new MovePlan(List.of(), List.of());
@@ -217,6 +218,7 @@ class OwnExecutorTest {
             case "OutputStream" -> OutputStream.nullOutputStream();
             case "Runnable" -> (Runnable) () -> {};
             case "Consumer" -> (Consumer<?>) value -> {};
+            case "LongConsumer" -> (LongConsumer) token -> {};
             case "Function" -> Function.identity();
             case "Task" -> (LeaderElection.Task) token -> {};
             default -> throw new AssertionError("add an instance of " + type + " to this test");
