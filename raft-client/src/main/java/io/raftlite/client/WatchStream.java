@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * One stream of events from one node, for some {@linkplain WatchFeed feeds}. It never reconnects: when it ends, each feed decides how to
  * continue. A subscription carries any number of feeds, which further requests add and cancel. An older node gives each feed a stream.
  *
- * <p>One thread at a time reads the events, and runs the feeds with their listeners. If one blocks, {@link Callbacks} lets another thread
+ * <p>One thread at a time reads the events, and runs the feeds with their listeners. If one blocks, {@code Callbacks} lets another thread
  * take over. Thread-safe.
  */
 final class WatchStream {

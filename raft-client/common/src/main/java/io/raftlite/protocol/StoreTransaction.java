@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
@@ -202,7 +201,8 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
      * zeros, so that names sort like numbers.
      */
     public static String appendedKey(String prefix, long index) {
-        return prefix + String.format(Locale.ROOT, "%0" + INDEX_DIGITS + "d", index);
+        String digits = Long.toString(index);
+        return prefix + "0".repeat(INDEX_DIGITS - digits.length()) + digits;
     }
 
     /** Returns whether a key has the form of {@link #appendedKey} with this prefix. */

@@ -7,7 +7,6 @@ import io.raftlite.client.text.ClientCodes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -58,7 +57,8 @@ final class RecipeSupport {
 
     /** Returns a token as the end of a key in a queue. */
     static String number(long token) {
-        return String.format(Locale.ROOT, "%020d", token);
+        String digits = Long.toString(token);
+        return "0".repeat(20 - digits.length()) + digits;
     }
 
     /** Returns the process id and the host name. */
