@@ -1,6 +1,5 @@
 package io.raftlite.client.http;
 
-import java.util.concurrent.CountDownLatch;
 import static io.raftlite.client.FakeNode.ledBy;
 import static io.raftlite.client.FakeNode.ok;
 import static io.raftlite.client.FakeNode.problem;
@@ -15,6 +14,7 @@ import io.raftlite.client.RaftClientException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -99,11 +99,11 @@ class MemberRoutesTest {
     @Test
     void a_member_that_responds_again_is_used_when_no_node_can_forward_to_it() {
         CountDownLatch isBypassed = new CountDownLatch(1);
-leader.on("/livez", new Response(200, "{}")).heldBy(isBypassed);
-balancer.on("/submit", ledBy(leader)).serving(forward, request -> {
-isBypassed.countDown();
-return problem(503, "not-forwarded", "not-applied", true);
-});
+        leader.on("/livez", new Response(200, "{}")).heldBy(isBypassed);
+        balancer.on("/submit", ledBy(leader)).serving(forward, request -> {
+            isBypassed.countDown();
+            return problem(503, "not-forwarded", "not-applied", true);
+        });
 
         try (RaftClient client = client().build()) {
             assertThat(client.submit("SET x=1").join().result()).isEqualTo("direct");
