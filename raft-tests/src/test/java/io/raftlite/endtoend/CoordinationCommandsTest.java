@@ -103,6 +103,9 @@ class CoordinationCommandsTest {
         RunningProcess first =
                 cluster.beginClient("scan", "p/", "--watch", "--exec", "echo \"$RAFT_KEY after $RAFT_POSITION\"");
         first.awaitLine("the present key", "p/a after 0"::equals);
+        // A change during the first read may still have the position 0, which is valid too.
+        assertThat(cluster.client("set", "p/also", "1").exitCode()).isZero();
+        first.awaitLine("the first change", printed -> printed.startsWith("p/also after"));
         assertThat(cluster.client("set", "p/b", "2").exitCode()).isZero();
         String line = first.awaitLine("the new key", printed -> printed.matches("p/b after \\d+(-[0-9a-f]{8})+"));
         first.kill();
