@@ -1,8 +1,6 @@
 package io.raftlite.typed;
 
 import io.raftlite.version.Schema;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -23,12 +21,12 @@ record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored, Schema sch
     }
 
     @Override
-    public void write(Object value, DataOutputStream out) throws IOException {
+    public void write(Object value, ValueOutput out) throws IOException {
         stored.write(toStored(value), out);
     }
 
     @Override
-    public Object read(DataInputStream in) throws IOException {
+    public Object read(ValueInput in) throws IOException {
         return fromStored(stored.read(in));
     }
 

@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -33,7 +34,7 @@ enum CollectionShape {
     }
 
     static CollectionShape of(Object collection) {
-        if (collection instanceof List) {
+        if (collection instanceof ArrayList || collection instanceof List) {
             return SEQUENCE;
         }
         if (isSorted(collection)) {

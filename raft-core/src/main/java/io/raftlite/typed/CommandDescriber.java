@@ -2,9 +2,7 @@ package io.raftlite.typed;
 
 import io.raftlite.version.Schema;
 import io.raftlite.version.ValueFormatter;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
@@ -44,25 +42,9 @@ final class CommandDescriber {
             return Optional.empty();
         }
         try {
-            return Optional.of(format.read(new DataInputStream(streamOf(in))).toString());
+            return Optional.of(format.read(new ValueInput(in)).toString());
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(unreadable);
         }
-    }
-
-    private static InputStream streamOf(ByteBuffer bytes) {
-        return new InputStream() {
-            @Override
-            public int read() {
-                return bytes.hasRemaining() ? Byte.toUnsignedInt(bytes.get()) : -1;
-            }
-
-            @Override
-            public int read(byte[] to, int offset, int length) {
-                int count = Math.min(length, bytes.remaining());
-                bytes.get(to, offset, count);
-                return count == 0 && length > 0 ? -1 : count;
-            }
-        };
     }
 }

@@ -1,9 +1,6 @@
 package io.raftlite.typed;
 
 import io.raftlite.version.Schema;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -17,7 +14,7 @@ import java.util.Map;
 /** Encodes an entry of a map: its key, then its value. */
 record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
     @Override
-    public void write(Object entry, DataOutputStream out) throws IOException {
+    public void write(Object entry, ValueOutput out) throws IOException {
         Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
         key.write(FormatResolver.require(pair.getKey(), "a key"), out);
         value.write(valueOf(pair), out);
@@ -27,7 +24,7 @@ record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
      * Writes entries in the order of their bytes, without all values in the heap. The bytes of no key are the beginning of another one's,
      * so only keys with equal bytes, such as two arrays, need their values for that.
      */
-    void writeSorted(Collection<?> entries, DataOutputStream out) throws IOException {
+    void writeSorted(Collection<?> entries, ValueOutput out) throws IOException {
         List<?> all = entries instanceof CapturedCollection captured
                 ? captured
                 : entries.stream()
@@ -35,19 +32,18 @@ record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
                         .toList();
         // Each key ends with the position of its entry. An object for that pair would nearly double the heap.
         byte[][] keys = new byte[all.size()][];
-        ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-        DataOutputStream data = new DataOutputStream(buffer);
+        ValueOutput data = new ValueOutput();
         for (int i = 0; i < keys.length; i++) {
-            buffer.reset();
+
             key.write(FormatResolver.require(((Map.Entry<?, ?>) all.get(i)).getKey(), "a key"), data);
             data.writeInt(i);
-            keys[i] = buffer.toByteArray();
+            keys[i] = data.take();
         }
         Comparator<byte[]> byKey = (one, other) ->
                 Arrays.compareUnsigned(one, 0, one.length - Integer.BYTES, other, 0, other.length - Integer.BYTES);
         Arrays.sort(keys, byKey.thenComparing(one -> valueBytes(valueAt(all, one)), Arrays::compareUnsigned));
         for (byte[] one : keys) {
-            out.write(one, 0, one.length - Integer.BYTES);
+            out.write(one, one.length - Integer.BYTES);
             value.write(valueAt(all, one), out);
         }
     }
@@ -84,7 +80,7 @@ record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
     }
 
     @Override
-    public Object read(DataInputStream in) throws IOException {
+    public Object read(ValueInput in) throws IOException {
         return Map.entry(key.read(in), value.read(in));
     }
 

@@ -1,8 +1,6 @@
 package io.raftlite.typed;
 
 import io.raftlite.version.Schema;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -210,12 +208,12 @@ final class FormatResolver {
         }
 
         @Override
-        public void write(Object value, DataOutputStream out) throws IOException {
+        public void write(Object value, ValueOutput out) throws IOException {
             ScalarFormat.writeText(out, ((Enum<?>) value).name());
         }
 
         @Override
-        public Object read(DataInputStream in) throws IOException {
+        public Object read(ValueInput in) throws IOException {
             String name = ScalarFormat.readText(in);
             for (Object constant : type.getEnumConstants()) {
                 if (((Enum<?>) constant).name().equals(name)) {
@@ -253,7 +251,7 @@ final class FormatResolver {
         }
 
         @Override
-        public void write(Object value, DataOutputStream out) throws IOException {
+        public void write(Object value, ValueOutput out) throws IOException {
             Optional<?> content = (Optional<?>) value;
             out.writeBoolean(content.isPresent());
             if (content.isPresent()) {
@@ -262,7 +260,7 @@ final class FormatResolver {
         }
 
         @Override
-        public Object read(DataInputStream in) throws IOException {
+        public Object read(ValueInput in) throws IOException {
             return in.readBoolean() ? Optional.of(content.read(in)) : Optional.empty();
         }
 

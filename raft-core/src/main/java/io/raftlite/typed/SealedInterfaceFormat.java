@@ -3,8 +3,6 @@ package io.raftlite.typed;
 import static java.util.Objects.requireNonNull;
 
 import io.raftlite.version.Schema;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.HashSet;
@@ -42,7 +40,7 @@ final class SealedInterfaceFormat implements ValueFormat {
     }
 
     @Override
-    public void write(Object value, DataOutputStream out) throws IOException {
+    public void write(Object value, ValueOutput out) throws IOException {
         String name = value instanceof Object[] captured
                 ? (String) captured[0]
                 : value.getClass().getSimpleName();
@@ -52,7 +50,7 @@ final class SealedInterfaceFormat implements ValueFormat {
     }
 
     @Override
-    public Object read(DataInputStream in) throws IOException {
+    public Object read(ValueInput in) throws IOException {
         String name = ScalarFormat.readText(in);
         ValueFormat format = records.get(name);
         if (format == null) {

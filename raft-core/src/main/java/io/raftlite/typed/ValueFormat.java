@@ -1,9 +1,6 @@
 package io.raftlite.typed;
 
 import io.raftlite.version.Schema;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,12 +12,12 @@ interface ValueFormat {
      *
      * @throws IllegalArgumentException if it is null
      */
-    void write(Object value, DataOutputStream out) throws IOException;
+    void write(Object value, ValueOutput out) throws IOException;
 
     default byte[] bytesOf(Object value) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        write(value, new DataOutputStream(bytes));
-        return bytes.toByteArray();
+        ValueOutput out = new ValueOutput();
+        write(value, out);
+        return out.take();
     }
 
     /**
@@ -28,7 +25,7 @@ interface ValueFormat {
      *
      * @throws IOException if the bytes are no value of the type
      */
-    Object read(DataInputStream in) throws IOException;
+    Object read(ValueInput in) throws IOException;
 
     /**
      * Returns the value that a record component of this type gets if the bytes are from before it was added; empty if
