@@ -12,8 +12,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * How the sets or maps at one position of a type order their elements after they were read.
@@ -23,37 +21,17 @@ import org.slf4j.LoggerFactory;
  * position in the state of a new machine. Without either, later elements go to the end.
  */
 final class CollectionOrder {
-    private static final Logger logger = LoggerFactory.getLogger(CollectionOrder.class);
 
-    private final String name;
-    private final EncodingPurpose purpose;
     private final boolean isDeclaredSorted;
     private final boolean isPrototypeSorted;
     private final @Nullable HashMap<?, ?> linkedPrototype;
     private final @Nullable Comparator<Object> comparator;
-    private volatile boolean hasWarned;
 
-    /** @param name the name of the declared type, for messages */
-    CollectionOrder(String name, EncodingPurpose purpose, boolean isDeclaredSorted, @Nullable Object prototype) {
-        this.name = name;
-        this.purpose = purpose;
+    CollectionOrder(boolean isDeclaredSorted, @Nullable Object prototype) {
         this.isDeclaredSorted = isDeclaredSorted;
         this.isPrototypeSorted = CollectionShape.isSorted(prototype);
         this.linkedPrototype = prototype instanceof LinkedHashMap<?, ?> linked ? emptyClone(linked) : null;
         this.comparator = comparator(prototype);
-    }
-
-    /**
-     * Returns whether a set or map is written in its iteration order.
-     *
-     * @throws IllegalArgumentException if its declared type is sorted, and it would be sorted otherwise after it was read
-     */
-    boolean keepsOrder(CollectionShape shape) {
-        if (purpose == EncodingPurpose.COMPARISON) {
-            return false;
-        }
-        checkSorting(shape);
-        return purpose == EncodingPurpose.SNAPSHOT && shape.isOrdered();
     }
 
     /** Returns null for the natural order, and for a collection that is not sorted. */
@@ -63,26 +41,6 @@ final class CollectionOrder {
                 ? set.comparator()
                 : collection instanceof SortedMap<?, ?> map ? map.comparator() : null;
         return Comparator.naturalOrder().equals(own) ? null : (Comparator<Object>) own;
-    }
-
-    private void checkSorting(CollectionShape shape) {
-        if (isDeclaredSorted && (shape == CollectionShape.BY_COMPARATOR) != (comparator != null)) {
-            throw new IllegalArgumentException(
-                    "a " + name + " has a comparator that cannot be restored: use the natural"
-                            + " order, or the one that this collection has in the state of a new machine");
-        }
-        // Programs of release 1.1 may sort such a collection again in restore, so it cannot be refused.
-        if (purpose == EncodingPurpose.SNAPSHOT
-                && !isDeclaredSorted
-                && !isPrototypeSorted
-                && (shape == CollectionShape.NATURAL || shape == CollectionShape.BY_COMPARATOR)
-                && !hasWarned) {
-            hasWarned = true;
-            logger.warn(
-                    "a sorted collection is restored in its order, but does not sort later elements; declare it as a"
-                            + " SortedSet or SortedMap, or copy it in restore type={}",
-                    name);
-        }
     }
 
     /** Returns a modifiable set. */
@@ -115,6 +73,11 @@ final class CollectionOrder {
         if (isDeclaredSorted || comparator == null) {
             return isDeclaredSorted || isPrototypeSorted;
         }
+        return confirms(comparator, keys);
+    }
+
+    /** Returns whether a comparator takes these keys, and leaves them in their order. */
+    static boolean confirms(Comparator<Object> comparator, List<?> keys) {
         try {
             for (int i = 1; i < keys.size(); i++) {
                 if (comparator.compare(keys.get(i - 1), keys.get(i)) >= 0) {
@@ -133,7 +96,7 @@ final class CollectionOrder {
      * subclass.
      */
     @SuppressWarnings({"unchecked", "NonApiType"}) // The clone is empty, and Map has no clone.
-    private static HashMap<Object, Object> emptyClone(HashMap<?, ?> map) {
+    static HashMap<Object, Object> emptyClone(HashMap<?, ?> map) {
         HashMap<Object, Object> clone = (HashMap<Object, Object>) map.clone();
         clone.clear();
         return clone;

@@ -95,42 +95,38 @@ final class CollectionTypes {
     private ValueFormat sequence() {
         Function<List<Object>, Object> whole =
                 type == ArrayDeque.class ? ArrayDeque::new : is(Queue.class) ? LinkedList::new : all -> all;
-        return new CollectionFormat(Schema.Kind.LIST, name, arguments.get(0), this::keepsSequence, whole);
+        return format(Schema.Kind.LIST, arguments.get(0), this::keepsSequence, whole);
     }
 
-    /** A member that has restored a set or a priority queue as a list would apply later commands differently. */
+    private ValueFormat format(
+            Schema.Kind kind,
+            ValueFormat element,
+            Predicate<CollectionShape> keepsOrder,
+            Function<List<Object>, Object> whole) {
+        CollectionShape read = CollectionShape.of(whole.apply(new ArrayList<>()));
+        return new CollectionFormat(
+                kind, name, element, keepsOrder, CollectionFault.refused(type, read, purpose), whole);
+    }
+
     private boolean keepsSequence(CollectionShape shape) {
-        if (type != Collection.class && type != Queue.class) {
-            return true;
-        }
-        if (shape == CollectionShape.HEAP) {
-            throw new IllegalArgumentException(
-                    "a " + name + " is a priority queue, and would be read as a list: use a TreeSet");
-        }
-        if (purpose == EncodingPurpose.SNAPSHOT && shape != CollectionShape.SEQUENCE && shape != CollectionShape.BAG) {
-            throw new IllegalArgumentException(
-                    "a " + name + " is a set, and would be restored as a list: declare it as a Set");
-        }
         // A Collection may be the values of a map, whose order the comparison ignores.
-        return type == Queue.class || (purpose != EncodingPurpose.COMPARISON && shape.isOrdered());
+        return type != Collection.class || (purpose != EncodingPurpose.COMPARISON && shape.isOrdered());
     }
 
     private ValueFormat setOrMap(@Nullable Object prototype) {
         boolean isSorted = is(SortedSet.class) || is(SortedMap.class) || is(EnumSet.class) || is(EnumMap.class);
         if (isSorted && !Comparable.class.isAssignableFrom(key)) {
             throw new IllegalArgumentException("a " + name + " cannot be sorted when it is read, because "
-                    + key.getTypeName() + " is not Comparable: make it so, or declare a Set or Map");
+                    + key.getTypeName() + " is not Comparable: make it so");
         }
-        CollectionOrder order = new CollectionOrder(name, purpose, isSorted, prototype);
+        CollectionOrder order = new CollectionOrder(isSorted, prototype);
         Predicate<CollectionShape> keepsOrder = is(LinkedHashSet.class) || is(LinkedHashMap.class)
                 ? shape -> purpose != EncodingPurpose.COMPARISON
-                : order::keepsOrder;
+                : shape -> purpose == EncodingPurpose.SNAPSHOT && shape.isOrdered();
         return is(Set.class)
-                ? new CollectionFormat(
-                        Schema.Kind.SET, name, arguments.get(0), keepsOrder, all -> asDeclared(order.set(all)))
-                : new CollectionFormat(
+                ? format(Schema.Kind.SET, arguments.get(0), keepsOrder, all -> asDeclared(order.set(all)))
+                : format(
                         Schema.Kind.MAP,
-                        name,
                         new EntryFormat(arguments.get(0), arguments.get(1)),
                         keepsOrder,
                         all -> asDeclared(order.map(all)));

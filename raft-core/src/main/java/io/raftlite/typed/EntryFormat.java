@@ -94,4 +94,11 @@ record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
     public Schema schema() {
         return Schema.of(Schema.Kind.ENTRY, "", key.schema(), value.schema());
     }
+
+    @Override
+    public void check(Object entry, StateCheck check) {
+        Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
+        check.visit(".key", key, pair.getKey(), 1);
+        check.visit("", value, pair.getValue(), 1);
+    }
 }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the format of a type. */
 final class FormatResolver {
+    static final String IS_NULL = "is null: make it an Optional";
+
     /** How often a generic type may be its own argument, as in a pair of pairs. */
     private static final int MAX_NESTING = 8;
 
@@ -181,7 +183,7 @@ final class FormatResolver {
     /** Returns the value, or throws {@link IllegalArgumentException} if it is null. */
     static <T> T require(T value, String name) {
         if (value == null) {
-            throw new IllegalArgumentException(name + " is null: make it an Optional");
+            throw new UnencodableException(name + " " + IS_NULL);
         }
         return value;
     }
@@ -230,6 +232,11 @@ final class FormatResolver {
     }
 
     private record OptionalFormat(ValueFormat content) implements ValueFormat {
+        @Override
+        public void check(Object value, StateCheck check) {
+            ((Optional<?>) value).ifPresent(one -> content.check(one, check));
+        }
+
         @Override
         public boolean isImmutable() {
             return content.isImmutable();

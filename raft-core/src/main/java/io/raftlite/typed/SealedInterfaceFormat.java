@@ -80,6 +80,12 @@ final class SealedInterfaceFormat implements ValueFormat {
     }
 
     @Override
+    public void check(Object value, StateCheck check) {
+        String name = value.getClass().getSimpleName();
+        check.visit("." + name, requireNonNull(records.get(name), name), value, 1);
+    }
+
+    @Override
     public Schema schema() {
         return new Schema(
                 Schema.Kind.CHOICE,

@@ -54,5 +54,8 @@ interface ValueFormat {
      */
     Object capture(Object value, ByteArrayCapture arrays);
 
+    /** Shows a live value and its parts to a check. */
+    default void check(Object value, StateCheck check) {}
+
     Schema schema();
 }

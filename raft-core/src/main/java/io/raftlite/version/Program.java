@@ -11,8 +11,7 @@ import java.util.Optional;
  * @param acceptsChanges whether it starts although it reads the data otherwise than the last release
  * @param state empty for a machine on bytes, whose snapshot may change its format with any release
  */
-public record Program(
-        Schema schema, int existing, int latest, boolean acceptsChanges, Optional<StateDigest.Source> state) {
+public record Program(Schema schema, int existing, int latest, boolean acceptsChanges, Optional<TypedProgram> state) {
     /** The system property with which an operator sets {@link #acceptsChanges}. */
     public static final String ACCEPT_PROPERTY = "raftlite.acceptChangedProgram";
 

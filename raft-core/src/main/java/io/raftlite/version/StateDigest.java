@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,17 +14,27 @@ import java.util.zip.CRC32C;
  * @param last the last command or rise that is part of the state
  * @param type the schema of the state; after a crash, the {@link ProgramRecord} may be of a later release
  * @param sum the size of the canonical bytes in the upper half, and their CRC in the lower one
+ * @param unorderedSum also ignores the order of lists, which a program may take from a hash map. It comes last in the bytes, where release 1.7
+ *     ignores it; empty after a run of that release
  */
-public record StateDigest(EntryId last, Schema type, long sum) {
-    /** Writes the canonical bytes of the present state, on the applier's thread. */
+public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unorderedSum) {
+    /** Writes the canonical bytes of the present state, and returns its unordered sum; on the applier's thread. */
     public interface Source {
-        void writeTo(OutputStream out) throws IOException;
+        long writeTo(OutputStream out) throws IOException;
     }
 
     static StateDigest of(EntryId last, Schema type, Source state) throws IOException {
         ChecksumStream out = new ChecksumStream();
-        state.writeTo(out);
-        return new StateDigest(last, type, (out.sizeBytes << Integer.SIZE) | out.crc.getValue());
+        long unordered = state.writeTo(out);
+        return new StateDigest(
+                last, type, (out.sizeBytes << Integer.SIZE) | out.crc.getValue(), OptionalLong.of(unordered));
+    }
+
+    /** Compares the newest sum that both digests have. */
+    boolean matches(StateDigest other) {
+        return unorderedSum.isPresent() && other.unorderedSum.isPresent()
+                ? unorderedSum.equals(other.unorderedSum)
+                : sum == other.sum;
     }
 
     void writeTo(DataOutputStream out) throws IOException {
@@ -31,10 +42,18 @@ public record StateDigest(EntryId last, Schema type, long sum) {
         out.writeLong(last.term());
         type.writeTo(out);
         out.writeLong(sum);
+        if (unorderedSum.isPresent()) {
+            out.writeByte(1);
+            out.writeLong(unorderedSum.getAsLong());
+        }
     }
 
     static StateDigest readFrom(DataInputStream in) throws IOException {
-        return new StateDigest(new EntryId(in.readLong(), in.readLong()), Schema.readFrom(in), in.readLong());
+        return new StateDigest(
+                new EntryId(in.readLong(), in.readLong()),
+                Schema.readFrom(in),
+                in.readLong(),
+                in.read() == 1 ? OptionalLong.of(in.readLong()) : OptionalLong.empty());
     }
 
     private static final class ChecksumStream extends OutputStream {

@@ -10,6 +10,7 @@ import io.raftlite.HardState;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
+import io.raftlite.typed.TypedMachine;
 import io.raftlite.version.Program;
 import io.raftlite.version.ProgramGuard;
 import io.raftlite.version.ProgramRecord;
@@ -18,7 +19,6 @@ import io.raftlite.version.RunRecord;
 import io.raftlite.version.Schema;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +56,36 @@ class ProgramGuardTest {
         }
     }
 
+    /** Its state is the list of the words of a text. */
+    private static final class Fixed extends TypedMachine<String, String, List<String>> {
+        private final String text;
+
+        Fixed(String text) {
+            this.text = text;
+        }
+
+        @Override
+        protected List<String> state() {
+            return List.of(text.split(" "));
+        }
+
+        @Override
+        protected void restore(List<String> state) {
+            throw new AssertionError("a digest restores nothing");
+        }
+    }
+
     private final Records records = new Records();
+
+    @Test
+    void another_order_of_a_list_is_no_other_state() throws IOException {
+        ProgramGuard first = replayed(1, "a a b");
+        first.digestFinalState();
+        first.close();
+
+        assertThat(replayed(1, "b a b").difference()).isPresent();
+        assertThat(replayed(2, "b a a").difference()).isEmpty();
+    }
 
     @Test
     void group_is_still_new_after_a_crash_before_its_rise() throws IOException {
@@ -189,8 +218,7 @@ class ProgramGuardTest {
         }
         Schema.Part type = new Schema.Part("the state", new Schema(Schema.Kind.RECORD, "State", parts));
         Schema schema = new Schema(Schema.Kind.CHOICE, "", List.of(type));
-        Program program = new Program(
-                schema, 1, latest, false, Optional.of(out -> out.write(state.getBytes(StandardCharsets.UTF_8))));
+        Program program = new Program(schema, 1, latest, false, Optional.of(TypedMachine.programOf(new Fixed(state))));
         ProgramGuard.Start start = ProgramGuard.Start.read(program, Optional.of(records), 1);
         ProgramGuard guard =
                 new ProgramGuard(start, RaftConfig.builder(SELF, "c").build(), log(1), false);

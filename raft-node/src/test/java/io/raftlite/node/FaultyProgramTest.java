@@ -119,9 +119,12 @@ class FaultyProgramTest {
         CompletableFuture<Void> released = new CompletableFuture<>();
 
         order(new Shop(1, pieces -> 80) {
+            private int calls;
+
             @Override
             protected List<Integer> state() {
-                if (!super.state().isEmpty()) {
+                // The first call is the check after the only command.
+                if (!super.state().isEmpty() && ++calls > 1) {
                     entered.complete(null);
                     released.join();
                 }

@@ -4,6 +4,7 @@ import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.version.UnreadableResult;
 import io.raftlite.wrapper.ForwardingMachine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -182,6 +183,9 @@ final class MachineInvariants {
         public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
             ByteBuffer shown = command.duplicate();
             ByteBuffer result = machine.apply(entry, command);
+            if (machine instanceof TypedMachine<?, ?, ?> typed && UnreadableResult.is(result)) {
+                throw new IllegalArgumentException(TypedMachine.programOf(typed).resultFault());
+            }
             requireInvariants(() -> format(this, shown));
             return result;
         }

@@ -140,6 +140,8 @@ final class ImportRulesTest {
                     "java.util.stream.IntStream",
                     "java.math",
                     "java.time",
+                    "java.util.concurrent.BlockingQueue",
+                    "java.util.concurrent.ConcurrentHashMap$KeySetView",
                     "java.util.concurrent.ConcurrentHashMap",
                     "java.util.concurrent.CopyOnWriteArraySet",
                     REPLICA,

@@ -36,7 +36,10 @@ public enum ConditionCode {
     BACKUP_FAILING,
     TASK_FAILING,
     SESSION_QUOTA,
-    WAITERS_REFUSED;
+    WAITERS_REFUSED,
+    /** This and the following are notes. Released tools would take them for problems, so only a request with {@code notes=true} gets them. */
+    STATE_UNFAITHFUL,
+    DATA_UNCHECKED;
 
     /** Returns the kind with this code; empty for one of a later release. */
     public static Optional<ConditionCode> of(String code) {

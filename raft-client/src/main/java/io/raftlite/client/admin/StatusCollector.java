@@ -50,9 +50,15 @@ public final class StatusCollector {
     static final int AT_A_TIME = 8;
 
     private final AdminRequests cluster;
+    private final String path;
 
     public StatusCollector(AdminRequests cluster) {
+        this(cluster, ApiRoute.STATUS.path());
+    }
+
+    private StatusCollector(AdminRequests cluster, String path) {
         this.cluster = cluster;
+        this.path = path;
     }
 
     /** Asks all nodes, and waits for their status. */
@@ -116,6 +122,10 @@ public final class StatusCollector {
      * progress after a while.
      */
     public Examination examine() {
+        return new StatusCollector(cluster, ApiRoute.STATUS.path() + "?notes=true").examineAll();
+    }
+
+    private Examination examineAll() {
         Examination examination = AdminRequests.await(cluster.asOneCall(
                 () -> fetchAll().thenCompose(this::recheck).thenCompose(this::examine), same -> same));
         try {
@@ -136,7 +146,7 @@ public final class StatusCollector {
                 AdminRequests members = cluster.group(group.name());
                 asked.put(
                         group,
-                        new StatusCollector(members)
+                        new StatusCollector(members, path)
                                 .survey(group.name(), listing.overview())
                                 .whenComplete((survey, failure) -> members.close()));
             }
@@ -264,7 +274,7 @@ public final class StatusCollector {
 
     /** Asks a node for its status; the report says if it does not respond. */
     private CompletableFuture<StatusReport> fetchOne(URI endpoint) {
-        return get(endpoint, ApiRoute.STATUS.path()).handle((response, failure) -> {
+        return get(endpoint, path).handle((response, failure) -> {
             if (failure != null) {
                 return StatusReport.unreachable(endpoint, failure);
             }
@@ -288,7 +298,7 @@ public final class StatusCollector {
                 : report;
     }
 
-    private CompletableFuture<NodeResponse> get(URI node, String path) {
-        return cluster.get(node, path, cluster.surveyTimeout(USUAL_TIMEOUT));
+    private CompletableFuture<NodeResponse> get(URI node, String target) {
+        return cluster.get(node, target, cluster.surveyTimeout(USUAL_TIMEOUT));
     }
 }

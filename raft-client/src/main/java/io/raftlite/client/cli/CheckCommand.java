@@ -86,7 +86,8 @@ final class CheckCommand extends Subcommand {
         return differing.size() == check.compared()
                 ? names + " have different data" + at + "; it is unknown which is right: compare their backups"
                 : names + " differs from the others" + at
-                        + "; stop it, move its directory aside, start it, and repair it";
+                        + "; stop it, and save its directory: if a restore has changed the others, only it is right."
+                        + " Then move its directory aside, start it, and repair it";
     }
 
     private static Object json(DataCheck check, List<DataCheck.Digest> differing) {

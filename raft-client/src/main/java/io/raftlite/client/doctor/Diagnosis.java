@@ -112,6 +112,7 @@ final class Diagnosis {
         if (groupContext.isEmpty()) {
             findings.addAll(NodeFindings.ofMachines(reports));
         }
+        findings.addAll(ConditionFindings.ofNotes(reports));
         examineConfiguration();
         // The same advice lets the findings of many groups be merged.
         findings.addAll(GroupVersions.of(nodes, reports)

@@ -25,6 +25,7 @@ public enum Parameter {
     CHECK("check", Type.TEXT),
     RESUME("resume", Type.BOOLEAN),
     BY_TOKEN("byToken", Type.BOOLEAN),
+    NOTES("notes", Type.BOOLEAN),
     WAIT("wait", Type.DURATION),
     FROM("from", Type.NUMBER),
     /** Usually a header, which wins over the query. */

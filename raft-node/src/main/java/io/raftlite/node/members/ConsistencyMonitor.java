@@ -148,7 +148,7 @@ public final class ConsistencyMonitor {
                     index);
         } else {
             halt.accept("its data differs from that of most members since index " + index
-                    + " at the latest; unless its group was created at run time, move its directory aside, and start it again; then run: "
+                    + " at the latest; save its directory, because the others may be the wrong ones; unless its group was created at run time, move its directory aside, and start it again; then run: "
                     + new MemberAdvice(node.status().self(), node.url()).repair());
         }
     }

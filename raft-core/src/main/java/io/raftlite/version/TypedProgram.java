@@ -1,0 +1,16 @@
+package io.raftlite.version;
+
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** What a member asks of a typed machine, beyond the methods of every state machine. */
+public interface TypedProgram extends StateDigest.Source {
+    /** Starts to check the state between commands. Call it before the first one. */
+    void monitor(String member, LongSupplier nanos);
+
+    /** Returns what a restore would change about the state, and the remedy. It has no data of the state. Thread-safe. */
+    Optional<String> stateFault();
+
+    /** Returns why the last {@link UnreadableResult} could not be encoded; on the applier's thread. */
+    String resultFault();
+}

@@ -1,0 +1,246 @@
+package io.raftlite.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A state that a snapshot would change is reported after a few commands, and a correct one is not. */
+class StateCheckTest {
+    private record Order(List<String> items) {}
+
+    private record Shop(Map<Integer, Order> byId, Queue<Order> open) {}
+
+    private record Board(Map<String, Integer> scores, TreeSet<String> ranking) {}
+
+    private static final class Account {
+        private long balance;
+
+        Account(long balance) {
+            this.balance = balance;
+        }
+    }
+
+    /** Keeps the state that it is restored with. A test changes the state between two commands. */
+    private abstract static class Holder<S> extends TypedMachine<String, Order, S> {
+        S state;
+        int calls;
+        long nanos;
+        long nanosOfCall;
+
+        Holder(S state) {
+            super(
+                    new Adapter<>(Account.class, Long.class, account -> account.balance, Account::new),
+                    new Adapter<>(URI.class, String.class, URI::toString, URI::create));
+            this.state = state;
+            programOf(this).monitor("A", () -> nanos);
+        }
+
+        @Override
+        protected Order apply(String item) {
+            return new Order(Collections.singletonList(item.isEmpty() ? null : item));
+        }
+
+        @Override
+        protected S state() {
+            calls++;
+            nanos += nanosOfCall;
+            return state;
+        }
+
+        @Override
+        protected void restore(S restored) {
+            throw new AssertionError("the check must not restore");
+        }
+
+        String faultAfter(int count) {
+            for (int i = 0; i < count; i++) {
+                var unused = apply(1, 0, commands().encode("lamp"));
+            }
+            return programOf(this).stateFault().orElse("");
+        }
+    }
+
+    private static Shop shopWithOneOrderTwice(List<String> items) {
+        Order order = new Order(items);
+        return new Shop(new TreeMap<>(Map.of(1, order)), new ArrayDeque<>(List.of(order)));
+    }
+
+    @Test
+    void a_mutable_object_in_two_indexes_is_reported_with_both_paths() {
+        assertThat(new Holder<Shop>(shopWithOneOrderTwice(new ArrayList<>())) {}.faultAfter(1))
+                .startsWith("state.open[].items is the same mutable object as state.byId[].items");
+        assertThat(new Holder<List<Account>>(Collections.nCopies(2, new Account(1))) {}.faultAfter(1))
+                .contains("the same mutable object");
+    }
+
+    @Test
+    void what_does_not_change_may_be_in_two_places() {
+        assertThat(new Holder<Shop>(shopWithOneOrderTwice(List.of("lamp"))) {}.faultAfter(1))
+                .isEmpty();
+        assertThat(new Holder<List<URI>>(Collections.nCopies(2, URI.create("a:b"))) {}.faultAfter(1))
+                .isEmpty();
+        assertThat(new Holder<List<byte[]>>(Collections.nCopies(2, new byte[1])) {}.faultAfter(1))
+                .isEmpty();
+    }
+
+    @Test
+    void a_program_that_rebuilds_its_state_hears_only_of_what_cannot_be_written() {
+        var machine = new Holder<Shop>(shopWithOneOrderTwice(new ArrayList<>())) {
+            @Override
+            protected boolean restoreRebuildsState() {
+                return true;
+            }
+        };
+        assertThat(machine.faultAfter(1)).isEmpty();
+
+        machine.state.open.add(new Order(null));
+
+        assertThat(machine.faultAfter(1)).isEqualTo("state.open[].items is null: make it an Optional");
+    }
+
+    private static String ofInner(Map<String, Integer> inner) {
+        return new Holder<List<Map<String, Integer>>>(List.of(inner)) {}.faultAfter(1);
+    }
+
+    @Test
+    void a_map_that_comes_back_as_another_kind_is_reported() {
+        assertThat(ofInner(new TreeMap<>())).isEqualTo("state[] " + CollectionFault.SORTING.text());
+        assertThat(ofInner(new TreeMap<>(Comparator.reverseOrder()))).endsWith(CollectionFault.COMPARATOR.text());
+        assertThat(ofInner(new ConcurrentHashMap<>())).endsWith(CollectionFault.CONCURRENT_MAP.text());
+        assertThat(ofInner(new LinkedHashMap<>(4, 1, true))).endsWith(CollectionFault.EVICTION.text());
+    }
+
+    @Test
+    void a_queue_that_comes_back_as_another_kind_is_reported() {
+        assertThat(new Holder<Queue<String>>(new ArrayBlockingQueue<>(3)) {}.faultAfter(1))
+                .endsWith(CollectionFault.BOUND.text());
+        assertThat(new Holder<Queue<String>>(new PriorityQueue<>()) {}.faultAfter(1))
+                .endsWith(CollectionFault.HEAP.text());
+    }
+
+    @Test
+    void the_usual_collections_and_the_remedies_are_not_reported() {
+        assertThat(List.of(ofInner(new HashMap<>()), ofInner(new LinkedHashMap<>()), ofInner(Map.of())))
+                .containsOnly("");
+        assertThat(List.<Holder<?>>of(
+                        new Holder<Map<String, Long>>(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)) {},
+                        new Holder<Set<String>>(new TreeSet<>(Comparator.comparing(String::length))) {},
+                        new Holder<Map<String, Long>>(new LinkedHashMap<>(4, 1, true)) {},
+                        new Holder<Collection<Long>>(new ConcurrentHashMap<String, Long>().values()) {},
+                        new Holder<List<TreeMap<String, Long>>>(List.of(new TreeMap<>())) {},
+                        new Holder<ConcurrentHashMap<String, Long>>(new ConcurrentHashMap<>()) {}))
+                .extracting(machine -> machine.faultAfter(1))
+                .containsOnly("");
+    }
+
+    @Test
+    void a_collection_in_a_final_field_keeps_its_kind() {
+        var machine = new Holder<Map<String, Long>>(null) {
+            private final Map<String, Long> refilled = new ConcurrentHashMap<>();
+
+            @Override
+            protected Map<String, Long> state() {
+                return refilled;
+            }
+        };
+
+        assertThat(machine.faultAfter(1)).isEmpty();
+    }
+
+    @Test
+    void a_comparator_that_reads_the_state_is_reported() {
+        Map<String, Integer> scores = new HashMap<>();
+        for (Comparator<String> order : List.<Comparator<String>>of(
+                (one, other) -> scores.get(one) - scores.get(other),
+                Comparator.<String, Integer>comparing(scores::get)
+                        .reversed()
+                        .thenComparing(Comparator.naturalOrder()))) {
+            assertThat(new Holder<Board>(new Board(scores, new TreeSet<>(order))) {}.faultAfter(1))
+                    .isEqualTo("state.ranking " + CollectionFault.COMPARATOR_READS_STATE.text());
+        }
+    }
+
+    @Test
+    void the_checks_get_rarer_and_end_after_a_slow_call() {
+        var machine = new Holder<Long>(0L) {};
+        machine.faultAfter(200);
+        assertThat(machine.calls).as("the prototype, and commands 1 to 128").isEqualTo(9);
+
+        machine.nanosOfCall = 1_000_000_000;
+        machine.faultAfter(2_000);
+
+        assertThat(machine.calls).isEqualTo(10);
+    }
+
+    @Test
+    void a_large_state_is_checked_only_at_snapshots_but_in_every_component() {
+        var machine = new Holder<Shop>(new Shop(new HashMap<>(), new ArrayDeque<>())) {};
+        IntStream.range(0, 30_000).forEach(id -> machine.state.byId.put(id, new Order(List.of())));
+        machine.faultAfter(1);
+        machine.state = new Shop(machine.state.byId, new ArrayBlockingQueue<>(1));
+        assertThat(machine.faultAfter(10)).isEmpty();
+
+        machine.snapshot().release();
+
+        assertThat(machine.faultAfter(0)).startsWith("state.open would lose its bound");
+    }
+
+    @Test
+    void a_failure_of_the_check_fails_no_command() {
+        var machine = new Holder<Long>(0L) {
+
+            @Override
+            protected Long state() {
+                if (++calls > 1) {
+                    throw new StackOverflowError();
+                }
+                return state;
+            }
+        };
+
+        assertThat(machine.faultAfter(4)).isEmpty();
+    }
+
+    @Test
+    void a_null_in_a_result_fails_only_its_decoding() {
+        var machine = new Holder<Long>(0L) {};
+
+        ByteBuffer result = machine.apply(1, 0, machine.commands().encode(""));
+
+        assertThatThrownBy(() -> machine.results().decode(result)).hasMessageContaining("unreadable-result");
+    }
+
+    /** The sum is on disk, and a later release that computed another one would halt. */
+    @Test
+    void the_unordered_sum_is_fixed_and_the_same_for_an_array_and_a_list() throws IOException {
+        assertThat(sumOf(new Holder<List<Long>>(List.of(1L, 2L)) {}))
+                .isEqualTo(sumOf(new Holder<long[]>(new long[] {2, 1}) {}))
+                .isEqualTo(-4001901528120861962L);
+    }
+
+    private static long sumOf(Holder<?> machine) throws IOException {
+        return TypedMachine.programOf(machine).writeTo(OutputStream.nullOutputStream());
+    }
+}
