@@ -9,6 +9,8 @@ import java.util.Optional;
 record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored, Schema schema) implements ValueFormat {
     private record Captured(Object stored) {}
 
+    private static final StateCopy.Header HEADER = new StateCopy.Header(1, parts -> new Captured(parts[0]));
+
     private Object toStored(Object value) {
         if (value instanceof Captured captured) {
             return captured.stored;
@@ -51,8 +53,10 @@ record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored, Schema sch
     }
 
     @Override
-    public Object capture(Object value, ByteArrayCapture arrays) {
-        return new Captured(stored.capture(toStored(value), arrays));
+    public boolean capture(Object value, StateCopy copy) {
+        copy.add(HEADER);
+        copy.add(stored, toStored(value));
+        return false;
     }
 
     @Override

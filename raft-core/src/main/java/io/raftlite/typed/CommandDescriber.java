@@ -42,7 +42,10 @@ final class CommandDescriber {
             return Optional.empty();
         }
         try {
-            return Optional.of(format.read(new ValueInput(in)).toString());
+            ValueInput input = new ValueInput(in);
+            Object value = format.read(input);
+            in.position(input.position());
+            return Optional.of(value.toString());
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(unreadable);
         }

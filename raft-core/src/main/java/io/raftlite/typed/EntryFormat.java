@@ -13,6 +13,8 @@ import java.util.Map;
 
 /** Encodes an entry of a map: its key, then its value. */
 record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
+    private static final StateCopy.Header HEADER = new StateCopy.Header(2, parts -> Map.entry(parts[0], parts[1]));
+
     @Override
     public void write(Object entry, ValueOutput out) throws IOException {
         Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
@@ -25,7 +27,7 @@ record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
      * so only keys with equal bytes, such as two arrays, need their values for that.
      */
     void writeSorted(Collection<?> entries, ValueOutput out) throws IOException {
-        List<?> all = entries instanceof CapturedCollection captured
+        List<?> all = entries instanceof List<?> captured
                 ? captured
                 : entries.stream()
                         .map(entry -> new AbstractMap.SimpleEntry<>((Map.Entry<?, ?>) entry))
@@ -72,11 +74,12 @@ record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
     }
 
     @Override
-    public Map.Entry<?, ?> capture(Object entry, ByteArrayCapture arrays) {
+    public boolean capture(Object entry, StateCopy copy) {
         Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
-        return Map.entry(
-                key.capture(FormatResolver.require(pair.getKey(), "a key"), arrays),
-                value.capture(valueOf(pair), arrays));
+        copy.add(HEADER);
+        copy.add(key, FormatResolver.require(pair.getKey(), "a key"));
+        copy.add(value, valueOf(pair));
+        return false;
     }
 
     @Override

@@ -195,8 +195,8 @@ final class FormatResolver {
         }
 
         @Override
-        public Object capture(Object value, ByteArrayCapture arrays) {
-            return value;
+        public boolean capture(Object value, StateCopy copy) {
+            return true;
         }
 
         @Override
@@ -232,6 +232,8 @@ final class FormatResolver {
     }
 
     private record OptionalFormat(ValueFormat content) implements ValueFormat {
+        private static final StateCopy.Header HEADER = new StateCopy.Header(1, parts -> Optional.of(parts[0]));
+
         @Override
         public void check(Object value, StateCheck check) {
             ((Optional<?>) value).ifPresent(one -> content.check(one, check));
@@ -243,8 +245,10 @@ final class FormatResolver {
         }
 
         @Override
-        public Object capture(Object value, ByteArrayCapture arrays) {
-            return isImmutable() ? value : ((Optional<?>) value).map(one -> content.capture(one, arrays));
+        public boolean capture(Object value, StateCopy copy) {
+            Optional<?> one = (Optional<?>) value;
+            copy.add(HEADER);
+            return one.isEmpty() || copy.add(content, one.get());
         }
 
         @Override

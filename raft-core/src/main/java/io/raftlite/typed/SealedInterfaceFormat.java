@@ -12,6 +12,8 @@ import java.util.TreeMap;
 
 /** Encodes a value of a sealed interface: the simple name of its record, then that record. */
 final class SealedInterfaceFormat implements ValueFormat {
+    private static final StateCopy.Header HEADER = new StateCopy.Header(2, parts -> parts);
+
     private final Class<?> type;
     private final boolean isImmutable;
     private final Map<String, ValueFormat> records = new TreeMap<>();
@@ -71,12 +73,13 @@ final class SealedInterfaceFormat implements ValueFormat {
         return isImmutable;
     }
 
-    /** The stand-in is an array of the name and the record's stand-in, which {@link PackedStandIns} can flatten. */
+    /** The stand-in is an array of the name and the record's stand-in. */
     @Override
-    public Object capture(Object value, ByteArrayCapture arrays) {
+    public boolean capture(Object value, StateCopy copy) {
         String name = value.getClass().getSimpleName();
-        Object content = requireNonNull(records.get(name), name).capture(value, arrays);
-        return content == value ? value : new Object[] {name, content};
+        copy.add(HEADER);
+        copy.add(name);
+        return copy.add(requireNonNull(records.get(name), name), value);
     }
 
     @Override

@@ -49,10 +49,10 @@ interface ValueFormat {
     boolean isImmutable();
 
     /**
-     * Returns a stand-in for a value, which later changes of that value do not reach. {@link #write} and {@link #isDefault} take it, in the
-     * formats of this type for every {@link EncodingPurpose}. It shares what cannot change, and runs no constructor of the program.
+     * Adds to a copy what later changes of a value must not reach. Returns true if this value cannot change after all: the copy then shares it
+     * instead. It runs no constructor of the program, and is not called for an {@linkplain #isImmutable immutable} type.
      */
-    Object capture(Object value, ByteArrayCapture arrays);
+    boolean capture(Object value, StateCopy copy);
 
     /** Shows a live value and its parts to a check. */
     default void check(Object value, StateCheck check) {}

@@ -130,7 +130,9 @@ class DeclaredTypesTest {
 
         assertThat(read.many).isEqualTo(many);
         assertThat(read.none).isEmpty();
-        assertThat(Codec.of(long[].class).capture(many)).isEqualTo(many).isNotSameAs(many);
+        assertThat(Codec.of(long[].class).capture(many).standIn())
+                .isEqualTo(many)
+                .isNotSameAs(many);
         assertThatThrownBy(() -> Codec.of(long[].class).decode(ByteBuffer.wrap(new byte[] {1, 127, 0, 0, 0})))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -3,6 +3,7 @@ package io.raftlite.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,9 @@ class InstantTextTest {
             for (int nanos : new int[] {0, 1, 1_000, 1_000_000, 100_000_000, 120_300_000, 999_999_999}) {
                 Instant at = Instant.ofEpochSecond(second, nanos);
 
-                assertThat(InstantText.format(at)).isEqualTo(at.toString());
+                assertThat(InstantText.format(at))
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo(at.toString());
                 assertThat(InstantText.parse(at.toString())).isEqualTo(at);
             }
         }

@@ -135,7 +135,7 @@ class LiveStateTest {
     void record_that_cannot_change_is_shared() {
         Note note = new Lines(List.of("z"));
 
-        assertThat(Codec.of(Note.class).capture(note)).isSameAs(note);
+        assertThat(Codec.of(Note.class).capture(note).standIn()).isSameAs(note);
     }
 
     @Test

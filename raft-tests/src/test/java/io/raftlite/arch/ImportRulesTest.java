@@ -81,7 +81,8 @@ final class ImportRulesTest {
             "java.nio.file.Path",
             "java.util.concurrent.CompletableFuture",
             "java.util.concurrent.CopyOnWriteArrayList",
-            "java.util.concurrent.Executor");
+            "java.util.concurrent.Executor",
+            "java.util.concurrent.atomic.AtomicReference");
 
     @ArchTest
     static final ArchRule the_protocol_sees_only_itself_and_a_little_of_the_jdk = classes()
@@ -114,6 +115,7 @@ final class ImportRulesTest {
             .should()
             .onlyDependOnClassesThat(areAmong(with(
                     OF_A_REPLICA,
+                    "java.util.concurrent.CompletionException",
                     "java.util.concurrent.ExecutionException",
                     "java.util.concurrent.TimeUnit",
                     "java.util.concurrent.TimeoutException",
@@ -135,6 +137,7 @@ final class ImportRulesTest {
             .should()
             .onlyDependOnClassesThat(areAmong(with(
                     OF_A_REPLICA,
+                    "java.lang.invoke",
                     "java.lang.reflect",
                     "java.lang.annotation",
                     "java.util.stream.IntStream",
