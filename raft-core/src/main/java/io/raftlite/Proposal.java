@@ -11,6 +11,8 @@ import java.nio.ByteBuffer;
  * @param command the bytes for the state machine
  */
 public record Proposal(Entry.Type type, ByteBuffer head, ByteBuffer command) {
+    private static final ByteBuffer NO_HEAD = ByteBuffer.allocate(0);
+
     public Proposal {
         if (type == Entry.Type.NO_OP || type == Entry.Type.CONFIGURATION) {
             throw new IllegalArgumentException("entries of type " + type + " are the core's own");
@@ -19,7 +21,7 @@ public record Proposal(Entry.Type type, ByteBuffer head, ByteBuffer command) {
 
     /** A proposal without a head. */
     public Proposal(Entry.Type type, ByteBuffer command) {
-        this(type, ByteBuffer.allocate(0), command);
+        this(type, NO_HEAD, command);
     }
 
     /** Returns a proposal with only a command for the state machine. */

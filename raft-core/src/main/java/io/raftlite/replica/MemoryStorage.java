@@ -52,9 +52,9 @@ public final class MemoryStorage implements Storage {
     }
 
     private final Executor saver;
-    private final List<Entry> entries = new ArrayList<>();
+    private final PackedEntries entries = new PackedEntries();
     private final CopyOnWriteArrayList<Stored> snapshots = new CopyOnWriteArrayList<>();
-    private long base;
+
     private HardState hardState = HardState.INITIAL;
     private long commitHint;
     private @Nullable Listener listener;
@@ -86,7 +86,8 @@ public final class MemoryStorage implements Storage {
         compact(snapshot.index());
         List<RecoveredState.ConfigurationAt> configurations = new ArrayList<>();
         List<EntryId> termStarts = new ArrayList<>();
-        for (Entry entry : entries) {
+        List<Entry> all = entries.all();
+        for (Entry entry : all) {
             if (entry.type() == Entry.Type.CONFIGURATION) {
                 configurations.add(
                         new RecoveredState.ConfigurationAt(entry.index(), Configuration.decode(entry.payload())));
@@ -96,7 +97,7 @@ public final class MemoryStorage implements Storage {
             }
         }
         return new RecoveredState(
-                hardState, commitHint, snapshot, configurations, termStarts, base + entries.size(), entries);
+                hardState, commitHint, snapshot, configurations, termStarts, entries.lastIndex(), all);
     }
 
     @Override
@@ -109,37 +110,25 @@ public final class MemoryStorage implements Storage {
         hardState = persist.hardState();
         commitHint = persist.commitHint();
         persist.install().ifPresent(snapshot -> {
-            dropTo(snapshot.index());
-            base = snapshot.index();
+            entries.dropTo(snapshot.index());
             change(snapshot, Stored::installed);
             snapshots.removeIf(other -> other.isUnusedUpTo(snapshot.index()));
         });
         if (persist.truncateFrom() > 0) {
-            entries.subList((int) (persist.truncateFrom() - base - 1), entries.size())
-                    .clear();
+            entries.truncateFrom(persist.truncateFrom());
         }
-        entries.addAll(persist.entries());
+        persist.entries().forEach(entries::add);
         listener().persisted(persist.sequence());
     }
 
     @Override
     public void load(Ready.Load load) {
-        List<Entry> loaded = new ArrayList<>();
-        long bytes = 0;
-        for (long index = load.from(); index > base && index <= base + entries.size(); index++) {
-            Entry entry = entries.get((int) (index - base - 1));
-            bytes += entry.sizeBytes();
-            if (bytes > load.maxBytes() && !loaded.isEmpty()) {
-                break;
-            }
-            loaded.add(entry);
-        }
-        listener().loaded(load.id(), loaded);
+        listener().loaded(load.id(), entries.from(load.from(), load.maxBytes()));
     }
 
     @Override
     public void save(SnapshotMeta snapshot, Snapshot content) {
-        boolean isInLog = snapshot.index() <= base + entries.size();
+        boolean isInLog = snapshot.index() <= entries.lastIndex();
         // The result is not for a replica that starts meanwhile.
         Listener requester = listener();
         saver.execute(() -> write(snapshot, content, isInLog, requester));
@@ -179,13 +168,7 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public void compact(long index) {
-        dropTo(index);
-        base = Math.max(base, index);
-    }
-
-    private void dropTo(long index) {
-        entries.subList(0, (int) Math.max(0, Math.min(entries.size(), index - base)))
-                .clear();
+        entries.dropTo(index);
     }
 
     @Override
