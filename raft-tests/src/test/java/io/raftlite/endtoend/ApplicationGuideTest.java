@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +64,21 @@ class ApplicationGuideTest {
     }
 
     @Test
+    void a_client_gets_the_events_of_the_feed() throws Exception {
+        runClient("Feed", "Feed", client -> {}, "1=hello");
+    }
+
+    @Test
     void a_client_in_another_process_queries_the_stock() throws Exception {
+        runClient(
+                "Stock",
+                "Shopper",
+                shopper -> assertThat(shopper.awaitExit(RunningProcess.LIMIT)).isZero(),
+                "true");
+    }
+
+    private void runClient(String machine, String main, ThrowingConsumer<RunningProcess> afterwards, String line)
+            throws Exception {
         NodeConfig config = NodeConfig.builder(
                         "stock", "B", Map.of("B", URI.create("http://localhost:" + ports.get(1))))
                 .inMemory()
@@ -71,12 +86,12 @@ class ApplicationGuideTest {
         try (URLClassLoader classes = new URLClassLoader(
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
                 RaftNode node = RaftNode.start(config, (StateMachine)
-                        classes.loadClass("Stock").getConstructor().newInstance())) {
+                        classes.loadClass(machine).getConstructor().newInstance())) {
             assertThat(node.ready()).succeedsWithin(RunningProcess.LIMIT);
 
-            try (RunningProcess shopper = programs.run("Shopper")) {
-                shopper.awaitLine("the result of the query", "true"::equals);
-                assertThat(shopper.awaitExit(RunningProcess.LIMIT)).isZero();
+            try (RunningProcess client = programs.run(main)) {
+                client.awaitLine("the result of the query", line::equals);
+                afterwards.accept(client);
             }
         }
     }
