@@ -11,6 +11,7 @@ import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.Content;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ class ImportWriterTest {
     private static final int SEEDS = 10;
     private static final int KEYS = 6;
     private static final int ENTRIES = 8;
+    private static final String EXPIRES = " with a TTL";
 
     private volatile ContendedStore store = new ContendedStore(0);
     private final FakeNode node = new FakeNode()
@@ -74,8 +76,10 @@ class ImportWriterTest {
                     for (int line = 0; line < ENTRIES; line++) {
                         String key = "k" + random.nextInt(KEYS);
                         String value = "line " + line;
-                        file.computeIfAbsent(key, absent -> new ArrayList<>()).add(value);
-                        writer.add(new ImportEntry(Content.of(key), Content.of(value), Optional.empty(), false, false));
+                        Optional<Duration> ttl = line % 2 == 0 ? Optional.of(Duration.ofHours(1)) : Optional.empty();
+                        file.computeIfAbsent(key, absent -> new ArrayList<>())
+                                .add(value + (ttl.isPresent() ? EXPIRES : ""));
+                        writer.add(new ImportEntry(Content.of(key), Content.of(value), ttl, false, false));
                     }
                     writer.finish();
                     store.inspect(() -> check.accept(file, tally.result(false)));
@@ -121,7 +125,7 @@ class ImportWriterTest {
                 String key = Json.string(step, "set");
                 String value = Json.string(step, "value");
                 values.put(key, value);
-                imported.computeIfAbsent(key, first -> new ArrayList<>()).add(value);
+                imported.computeIfAbsent(key, first -> new ArrayList<>()).add(value + (step.has("ttl") ? EXPIRES : ""));
                 if (absent.contains(key)) {
                     created++;
                 } else {

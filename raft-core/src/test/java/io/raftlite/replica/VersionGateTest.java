@@ -407,4 +407,24 @@ class VersionGateTest {
         assertThat(refused).isCompletedExceptionally();
         assertThat(member.commands()).containsExactly("old@1", ADDED + "@1", "old@1", ADDED + "@1");
     }
+
+    @Test
+    void a_command_without_since_is_refused_while_no_majority_reports_its_version() {
+        TestReplica member = new TestReplica(
+                TestReplica.config().build(),
+                TestReplica.fresh("A", "B", "C"),
+                storage,
+                new Versioned(1, 3),
+                SessionMemory.UNLIMITED);
+        member.replica.pollVersionsWith(others -> CompletableFuture.completedFuture(Map.of()));
+        member.replica.useSchema(Schema.NONE, new AddedCommands(List.of(new AddedCommands.Command("Cancel", 2))));
+        member.replica.markNewGroup(false);
+        member.elect();
+        member.acceptAppends();
+
+        CompletableFuture<Applied> result = member.submit(ADDED);
+        member.run();
+
+        assertThat(result).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("lacks @Since(2)");
+    }
 }
