@@ -60,28 +60,29 @@ class WatchesTest {
         submit("SET a=1");
         submit("DEL a");
         long set = submit("SET a=2");
-        CompletableFuture<Long> deleted = watches.whenDeleted("a", set, Duration.ofHours(1));
-        CompletableFuture<Long> other = watches.whenDeleted("b", set, Duration.ofHours(1));
+        CompletableFuture<Long> deleted = watches.waits().whenDeleted("a", set, Duration.ofHours(1));
+        CompletableFuture<Long> other = watches.waits().whenDeleted("b", set, Duration.ofHours(1));
         submit("SET a=3");
         submit("SET b=1");
         // Deletions are reported in order, so this shows that there was none before.
-        await(watches.whenDeleted("a", set - 2, Duration.ofHours(1)));
+        await(watches.waits().whenDeleted("a", set - 2, Duration.ofHours(1)));
         assertThat(deleted).isNotDone();
 
         submit("DEL a");
 
         await(deleted);
-        await(watches.whenDeleted("a", set, Duration.ofHours(1)));
+        await(watches.waits().whenDeleted("a", set, Duration.ofHours(1)));
         assertThat(other).isNotDone();
     }
 
     @Test
     void a_long_poll_counts_as_a_watcher_until_a_key_of_its_scope_changes() throws Exception {
         long set = submit("SET a/1=1");
-        CompletableFuture<Long> changed = watches.whenChanged(new WatchScope("a/", true), set, Duration.ofHours(1));
+        CompletableFuture<Long> changed =
+                watches.waits().whenChanged(new WatchScope("a/", true), set, Duration.ofHours(1));
         submit("SET b=1");
         // Waiters are handled in order, so the first one has seen that change too.
-        await(watches.whenChanged(new WatchScope("b", false), set, Duration.ofHours(1)));
+        await(watches.waits().whenChanged(new WatchScope("b", false), set, Duration.ofHours(1)));
         assertThat(changed).isNotDone();
         Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> watches.count() == 1);
 
@@ -94,13 +95,13 @@ class WatchesTest {
     @Test
     void a_waiter_is_woken_when_the_history_no_longer_shows_the_deletion() throws Exception {
         long set = submit("SET a=1");
-        CompletableFuture<Long> waiting = watches.whenDeleted("a", set, Duration.ofHours(1));
+        CompletableFuture<Long> waiting = watches.waits().whenDeleted("a", set, Duration.ofHours(1));
         submit("SET b=1");
 
         node.close();
 
         await(waiting);
-        await(watches.whenDeleted("a", set, Duration.ofHours(1)));
+        await(watches.waits().whenDeleted("a", set, Duration.ofHours(1)));
     }
 
     /** A follower with a full disk hears its leader, and gets no entries. */
@@ -180,15 +181,18 @@ class WatchesTest {
     @Test
     void a_long_poll_learns_how_long_its_key_was_quiet() throws Exception {
         long set = submit("SET a=1");
-        CompletableFuture<Long> quiet = watches.whenChanged(new WatchScope("a", false), set, Duration.ofHours(1));
+        CompletableFuture<Long> quiet =
+                watches.waits().whenChanged(new WatchScope("a", false), set, Duration.ofHours(1));
         long other = submit("SET b=1");
 
-        assertThat(watches.whenChanged(new WatchScope("a", false), set, Duration.ZERO)
+        assertThat(watches.waits()
+                        .whenChanged(new WatchScope("a", false), set, Duration.ZERO)
                         .get())
                 .isEqualTo(other);
         long changed = submit("SET a=2");
         assertThat(quiet.get()).isEqualTo(changed - 1);
-        assertThat(watches.whenChanged(new WatchScope("a", false), set, Duration.ZERO)
+        assertThat(watches.waits()
+                        .whenChanged(new WatchScope("a", false), set, Duration.ZERO)
                         .get())
                 .isEqualTo(set);
     }
