@@ -38,4 +38,9 @@ public final class Exchanges {
             return false;
         }
     }
+
+    /** Returns whether a request continues a stream that has ended, which a full node prefers to new ones. */
+    static boolean asksToResume(HttpServerExchange exchange) {
+        return exchange.getQueryString().contains(Parameter.RESUME + "=true");
+    }
 }
