@@ -61,9 +61,7 @@ record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored, Schema sch
 
     @Override
     public void check(Object value, StateCheck check) {
-        if (ObjectGraph.isMutable(value)) {
-            check.mutable(value);
-        }
+        check.requireUnshared(value);
         check.stored(stored, check.timed(() -> adapter.toStored().apply((T) value)));
     }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.WeakHashMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,8 +26,8 @@ enum CollectionFault {
             "is a priority queue, and would be read as a list: use a TreeSet of Comparable elements, and declare it as a TreeSet"),
     SET_AS_LIST("is a set, and would be restored as a list: declare it as a Set, or as a SortedSet if it is sorted"),
     COMPARATOR("has a comparator that cannot be restored: " + Remedy.NATURAL_ORDER),
-    COMPARATOR_READS_STATE(
-            "has a comparator that reads the state, which a restore has not built yet: " + Remedy.NATURAL_ORDER),
+    COMPARATOR_READS_STATE("has a comparator that can read the state, which a restore has not built yet: "
+            + Remedy.NATURAL_ORDER + "; if it reads none, make it static"),
     SORTED_AT_FIRST(
             "would be restored with the order that it has in a new machine: create it in the same way each time"),
     SORTING(
@@ -112,6 +113,11 @@ enum CollectionFault {
                                 && keys.getMappedValue() != null))) {
             return Optional.of(CONCURRENT);
         }
+        if (ObjectGraph.isSynchronizedView(live)
+                && !CollectionShape.isSorted(read)
+                && keysOf(live).spliterator().hasCharacteristics(Spliterator.SORTED)) {
+            return Optional.of(SORTING);
+        }
         if (live instanceof IdentityHashMap || live instanceof WeakHashMap) {
             return Optional.of(KEYS);
         }
@@ -141,7 +147,12 @@ enum CollectionFault {
         if (restored == null || restored.equals(CollectionOrder.comparator(live))) {
             return true;
         }
-        Collection<?> keys = live instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) live;
-        return CollectionOrder.confirms(restored, keys.stream().limit(SAMPLE).toList());
+
+        return CollectionOrder.confirms(
+                restored, keysOf(live).stream().limit(SAMPLE).toList());
+    }
+
+    private static Collection<?> keysOf(Object collection) {
+        return collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection;
     }
 }

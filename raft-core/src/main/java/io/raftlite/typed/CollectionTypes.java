@@ -103,9 +103,15 @@ final class CollectionTypes {
             ValueFormat element,
             Predicate<CollectionShape> keepsOrder,
             Function<List<Object>, Object> whole) {
-        CollectionShape read = CollectionShape.of(whole.apply(new ArrayList<>()));
+        Object empty = whole.apply(new ArrayList<>());
         return new CollectionFormat(
-                kind, name, element, keepsOrder, CollectionFault.refused(type, read, purpose), whole);
+                kind,
+                name,
+                element,
+                keepsOrder,
+                CollectionFault.refused(type, CollectionShape.of(empty), purpose),
+                whole,
+                empty);
     }
 
     private boolean keepsSequence(CollectionShape shape) {

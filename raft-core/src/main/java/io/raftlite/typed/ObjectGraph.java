@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.io.Serializable;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -35,12 +36,25 @@ final class ObjectGraph {
         return Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
-    /** Returns whether a collection or an adapted object is known to be mutable. */
+    /** Returns whether a collection, an array or an adapted object is known to be mutable. */
     static boolean isMutable(Object value) {
+        return value.getClass().isArray()
+                ? Array.getLength(value) > 0
+                : fixedParts(value).stream().anyMatch(ObjectGraph::isMutableItself);
+    }
+
+    static boolean isSynchronizedView(Object collection) {
+        return collection.getClass().getName().startsWith("java.util.Collections$Synchronized");
+    }
+
+    private static boolean isMutableItself(Object value) {
         Class<?> type = value.getClass();
         if (isCollection(value)) {
-            // The JDK's immutable collections and views are none of these.
-            return value instanceof Cloneable || value instanceof Queue || value instanceof ConcurrentHashMap;
+            // The JDK's immutable collections and unmodifiable views are none of these.
+            return value instanceof Cloneable
+                    || value instanceof Queue
+                    || value instanceof ConcurrentHashMap
+                    || isSynchronizedView(value);
         }
         if (isOfJdk(type)) {
             return value instanceof Appendable
@@ -54,8 +68,12 @@ final class ObjectGraph {
     }
 
     /** Returns what final fields lead to. A restore cannot replace these objects, only refill them. */
-    static Set<Object> fixedParts(Object machine) {
-        return reachable(machine, one -> values(one, field -> Modifier.isFinal(field.getModifiers())));
+    static Set<Object> fixedParts(Object owner) {
+        return reachable(owner, one -> values(one, field -> Modifier.isFinal(field.getModifiers())));
+    }
+
+    static Set<Object> allParts(Object owner) {
+        return reachable(owner, one -> values(one, field -> true));
     }
 
     /** Returns what a comparator has captured. The compiler gives an inner class its outer object even if it is unused, so that is left out. */
@@ -72,7 +90,7 @@ final class ObjectGraph {
         Deque<Object> open = new ArrayDeque<>(List.of(root));
         while (!open.isEmpty() && found.size() < MAX_OBJECTS) {
             Object one = open.remove();
-            if (found.add(one) && !isCollection(one)) {
+            if (found.add(one) && !isCollection(one) && (one == root || !(one instanceof TypedMachine))) {
                 open.addAll(parts.apply(one));
             }
         }
@@ -126,7 +144,7 @@ final class ObjectGraph {
         return arguments;
     }
 
-    private static boolean isCollection(Object value) {
+    static boolean isCollection(Object value) {
         return value instanceof Collection || value instanceof Map;
     }
 

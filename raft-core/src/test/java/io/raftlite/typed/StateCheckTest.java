@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -128,6 +129,7 @@ class StateCheckTest {
     void a_map_that_comes_back_as_another_kind_is_reported() {
         assertThat(ofInner(new TreeMap<>())).isEqualTo("state[] " + CollectionFault.SORTING.text());
         assertThat(ofInner(new TreeMap<>(Comparator.reverseOrder()))).endsWith(CollectionFault.COMPARATOR.text());
+        assertThat(ofInner(Collections.synchronizedMap(new TreeMap<>()))).endsWith(CollectionFault.SORTING.text());
         assertThat(ofInner(new ConcurrentHashMap<>())).endsWith(CollectionFault.CONCURRENT_MAP.text());
         assertThat(ofInner(new LinkedHashMap<>(4, 1, true))).endsWith(CollectionFault.EVICTION.text());
     }
@@ -183,6 +185,62 @@ class StateCheckTest {
     }
 
     @Test
+    void a_declared_sorted_type_needs_its_comparator_before_any_restore_can_help() {
+        var machine = new Holder<Board>(null) {
+            private final Map<String, Integer> scores = new HashMap<>();
+
+            @Override
+            protected Board state() {
+                return new Board(new HashMap<>(scores), new TreeSet<>(Comparator.comparing(scores::get)));
+            }
+
+            @Override
+            protected boolean restoreRebuildsState() {
+                return true;
+            }
+        };
+
+        assertThat(machine.faultAfter(1)).endsWith(CollectionFault.COMPARATOR_READS_STATE.text());
+    }
+
+    @Test
+    void an_object_is_mutable_through_its_final_fields() {
+        assertThat(ObjectGraph.isMutable(new Order(Collections.synchronizedList(new ArrayList<>()))))
+                .isTrue();
+        assertThat(ObjectGraph.isMutable(new Order(List.of()))).isFalse();
+    }
+
+    @Test
+    void a_state_that_throws_is_reported() {
+        var machine = new Holder<List<String>>(Collections.singletonList(null)) {
+            @Override
+            protected List<String> state() {
+                return List.copyOf(state);
+            }
+        };
+
+        assertThat(machine.faultAfter(1)).startsWith("state cannot be written").contains("NullPointerException");
+    }
+
+    @Test
+    @SuppressWarnings("serial")
+    void a_check_clears_no_map_of_the_program() {
+        AtomicInteger clears = new AtomicInteger();
+        var machine = new Holder<Map<String, Long>>(new LinkedHashMap<>() {
+            @Override
+            public void clear() {
+                clears.incrementAndGet();
+            }
+        }) {};
+        machine.faultAfter(1);
+        clears.set(0);
+
+        machine.faultAfter(7);
+
+        assertThat(clears).hasValue(0);
+    }
+
+    @Test
     void the_checks_get_rarer_and_end_after_a_slow_call() {
         var machine = new Holder<Long>(0L) {};
         machine.faultAfter(200);
@@ -195,12 +253,13 @@ class StateCheckTest {
     }
 
     @Test
-    void a_large_state_is_checked_only_at_snapshots_but_in_every_component() {
+    void a_large_state_is_later_checked_only_at_snapshots_but_in_every_component() {
         var machine = new Holder<Shop>(new Shop(new HashMap<>(), new ArrayDeque<>())) {};
         IntStream.range(0, 30_000).forEach(id -> machine.state.byId.put(id, new Order(List.of())));
-        machine.faultAfter(1);
+        machine.faultAfter(200);
+        assertThat(machine.calls).isEqualTo(9);
         machine.state = new Shop(machine.state.byId, new ArrayBlockingQueue<>(1));
-        assertThat(machine.faultAfter(10)).isEmpty();
+        assertThat(machine.faultAfter(1_000)).isEmpty();
 
         machine.snapshot().release();
 
