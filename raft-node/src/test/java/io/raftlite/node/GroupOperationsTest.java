@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("operations")
 class GroupOperationsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster or group has one log, and a name one group, whatever an empty directory or an absent node believes. */
-@Tag("long")
+@Tag("operations")
 class OneLogTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMillis(500);

@@ -75,7 +75,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
-    @Tag("long")
+    @Tag("operations")
     void a_cluster_starts_from_a_backup_once_and_passes_it_to_a_new_member(Supplier<StateMachine> machine)
             throws Exception {
         Path file = directory.resolve("backup");
@@ -107,7 +107,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
-    @Tag("long")
+    @Tag("operations")
     void a_new_log_does_not_apply_a_command_of_its_backup_again(Supplier<StateMachine> machine) throws Exception {
         Path file = directory.resolve("backup");
         Origin deposit = new Origin.Keyed("deposit");
@@ -127,7 +127,7 @@ class StartFromBackupTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_second_group_from_one_backup_begins_above_the_indexes_of_the_first() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         Duration wait = Duration.ofMinutes(1);
@@ -164,7 +164,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
-    @Tag("long")
+    @Tag("operations")
     void a_start_that_has_failed_never_gives_an_empty_cluster_and_begins_again(Supplier<StateMachine> machine)
             throws Exception {
         NodeConfig bad = alone("A").restore(backup("bad", new byte[1])).build();
@@ -213,7 +213,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
-    @Tag("long")
+    @Tag("operations")
     void a_group_starts_from_a_backup_that_one_of_its_nodes_reads(Supplier<StateMachine> machine) throws Exception {
         Path bad = backup("bad", new byte[1]);
         Path good = backup("five", Sum.number(5).array());
@@ -240,7 +240,7 @@ class StartFromBackupTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_node_with_priority_0_founds_the_group_whose_backup_it_has_read_and_hands_over() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         try (RaftGroups reader = RaftGroups.builder(founder("A").priority(0).build())
@@ -262,7 +262,7 @@ class StartFromBackupTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_member_that_is_wiped_later_does_not_serve_the_backup() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         NodeConfig wiped =
@@ -281,7 +281,7 @@ class StartFromBackupTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void founders_without_the_backup_found_no_empty_cluster() throws Exception {
         Map<String, URI> members = Map.of("A", a, "B", b, "C", URI.create("http://localhost:" + FreePorts.next()));
         Function<String, NodeConfig.Builder> config = id -> NodeConfig.builder("sum", id, members)
@@ -299,7 +299,7 @@ class StartFromBackupTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_group_whose_reading_node_has_failed_is_not_founded_and_can_be_created_again() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         Duration wait = Duration.ofMinutes(1);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The machines of the page about state on disk pass the test kit, on real SQLite and RocksDB. With a line changed, they fail. */
-@Tag("long")
+@Tag("manual")
 class BankMachinesTest {
     private static final Codec<Request> REQUESTS = Codec.of(Request.class);
     private static final List<String> ACCOUNTS = List.of("ann", "bob", "bea");

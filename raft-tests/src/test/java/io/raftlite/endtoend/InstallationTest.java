@@ -109,7 +109,6 @@ class InstallationTest {
     }
 
     @Test
-    @Tag("smoke")
     void each_library_has_its_sources_and_its_javadoc() {
         for (String library :
                 List.of("raft-core", "raft-transport-http", "raft-storage", "raft-node", "raft-client", "raft-tests")) {
@@ -120,7 +119,6 @@ class InstallationTest {
     }
 
     @Test
-    @Tag("smoke")
     void a_project_with_only_the_core_passes_a_test() throws Exception {
         String nodeAndLogback = "(?s)<dependency>\\s*<groupId>io.raftlite</groupId>\\s*<artifactId>raft-node<"
                 + ".*?logback-classic.*?</dependency>";

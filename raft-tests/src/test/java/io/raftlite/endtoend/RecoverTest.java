@@ -463,7 +463,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void the_second_log_of_a_wiped_founder_holds_a_plan_back_until_recover_is_repeated() throws Exception {
         found("A");
         NodeConfig founder = plain.get("A").config();
@@ -495,7 +495,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_second_plan_replaces_the_order_of_a_group_that_has_its_majority_again() throws Exception {
         hasGroups = true;
         found("A,B,C,D");
@@ -518,7 +518,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void no_plan_chooses_between_a_recovered_cluster_and_the_old_majority() throws Exception {
         found("A,B,C,D,E");
         write("", "old");
@@ -544,7 +544,7 @@ class RecoverTest {
 
     @ParameterizedTest
     @CsvSource({"false, JSON", "true, STREAM"})
-    @Tag("long")
+    @Tag("operations")
     void a_lost_majority_that_returns_serves_nobody_until_it_is_reinstated(boolean groups, Wire wire) throws Exception {
         String group = foundWithKey("A,B,C", groups, wire);
         stop("A,C");
@@ -570,7 +570,7 @@ class RecoverTest {
 
     @ParameterizedTest
     @CsvSource({"false, JSON", "true, STREAM"})
-    @Tag("long")
+    @Tag("operations")
     void a_serving_majority_stops_when_a_member_forwards_the_proof(boolean groups, Wire wire) throws Exception {
         String group = foundWithKey("A,B,C,D,E", groups, wire);
         stop("A,B,C,D,E");
@@ -617,7 +617,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_survivor_starts_although_its_contact_is_back_in_the_old_cluster() throws Exception {
         found("A,B,C");
         write("", "kept");
@@ -635,7 +635,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_fixed_group_does_not_join_a_recovered_one_with_its_name() throws Exception {
         hasGroups = true;
         found("A,B,C");
@@ -653,7 +653,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void lost_founders_on_empty_disks_join_a_survivor_that_their_settings_do_not_name() throws Exception {
         found("A,B");
         write("", "kept");
@@ -684,7 +684,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_survivor_that_does_not_know_a_newer_member_does_not_plan_without_it() throws Exception {
         found("A,B,C");
         write("", "old");
@@ -711,7 +711,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void the_doctor_asks_for_the_restarts_that_a_recovery_still_needs() throws Exception {
         found("A,B,C,D");
         write("", "kept");
@@ -736,7 +736,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void the_doctor_does_not_ask_to_start_a_node_with_groups_that_a_stored_plan_gives_up() throws Exception {
         hasGroups = true;
         found("A,B,C");
@@ -751,7 +751,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void lost_founders_on_empty_disks_join_whether_they_return_before_or_after_the_recovery() throws Exception {
         found("A,B,C");
         write("", "kept");
@@ -772,7 +772,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void lost_founders_that_still_name_a_backup_do_not_found_the_old_cluster_again() throws Exception {
         flags = builder -> builder.restore(BACKUP);
         found("A,B,C");
@@ -794,7 +794,7 @@ class RecoverTest {
 
     @ParameterizedTest
     @CsvSource({"false, STREAM", "false, JSON", "true, STREAM"})
-    @Tag("long")
+    @Tag("operations")
     void lost_founders_that_start_before_their_survivor_wait_for_it_and_join_after_a_restart(boolean groups, Wire wire)
             throws Exception {
         hasGroups = groups;
@@ -825,7 +825,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void an_empty_founder_remembers_a_recovered_cluster_that_has_responded_late() throws Exception {
         found("A,B,C");
         catchUp("B", "");
@@ -843,7 +843,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_lost_node_that_was_recovered_itself_holds_a_plan_back() throws Exception {
         found("A,B,C");
         write("", "old");
@@ -864,7 +864,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_sole_founder_that_starts_from_a_backup_halts_for_the_leader_of_its_members() throws Exception {
         found("A");
         Map<String, URI> alone = new TreeMap<>(addresses);
@@ -888,7 +888,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_member_starts_although_its_contact_has_begun_from_a_backup_and_helps_to_halt_it() throws Exception {
         found("A");
         Map<String, URI> alone = new TreeMap<>(addresses);
@@ -915,7 +915,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_member_with_groups_is_refused_if_its_contact_has_begun_another_cluster() throws Exception {
         hasGroups = true;
         found("A,B");
@@ -933,7 +933,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_fixed_group_that_the_catalog_lists_at_all_founders_waits_for_all() throws Exception {
         hasGroups = true;
         flags = builder -> builder.bootstrap(Bootstrap.ALL);
@@ -958,7 +958,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void an_old_member_without_a_leader_does_not_halt_a_sole_founder_that_has_received_a_restore() throws Exception {
         found("A,B,C");
         await().atMost(WAIT).until(() -> plain.get("B").status().configuration().members().stream()
@@ -980,7 +980,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_survivor_waits_for_an_empty_lost_node_that_has_not_opened_its_fixed_group() throws Exception {
         hosts.reserve("A", "B");
         Function<String, NodeConfig> config = id -> NodeConfig.builder("raft", id, addresses)
@@ -1016,7 +1016,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_fixed_group_that_is_added_later_needs_only_a_majority() throws Exception {
         hasGroups = true;
         flags = builder -> builder.bootstrap(Bootstrap.ALL);
@@ -1032,7 +1032,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_wiped_sole_founder_does_not_serve_beside_its_recovered_cluster() throws Exception {
         found("A");
         Map<String, URI> alone = new TreeMap<>(addresses);
@@ -1060,7 +1060,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void wiped_founders_found_nothing_beside_a_member_of_their_restored_cluster() throws Exception {
         flags = builder -> builder.restore(BACKUP);
         found("A,B,C");
@@ -1083,7 +1083,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void founders_replace_their_cluster_with_a_backup_one_by_one() throws Exception {
         found("A,B,C");
         write("", "old");
@@ -1104,7 +1104,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void an_old_member_does_not_halt_the_sole_founder_that_has_started_from_a_backup() throws Exception {
         found("A,B");
         write("", "old");
@@ -1125,7 +1125,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_cluster_with_another_name_starts_beside_a_member_of_the_old_one() throws Exception {
         found("A,B,C");
         write("", "old");
@@ -1143,7 +1143,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void lost_nodes_that_are_back_on_empty_disks_get_their_groups_again() throws Exception {
         hasGroups = true;
         found("A,B,C");
@@ -1166,7 +1166,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_killed_survivor_still_knows_that_the_last_change_of_the_catalog_is_committed() throws Exception {
         hasGroups = true;
         found("A");
@@ -1188,7 +1188,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_directory_that_a_failed_start_has_left_does_not_block_the_plan() throws Exception {
         hasGroups = true;
         found("A,B,C");
@@ -1202,7 +1202,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void one_round_of_the_doctors_commands_gives_all_groups_their_voters_back() throws Exception {
         hasGroups = true;
         found("A,B,C");
@@ -1245,7 +1245,7 @@ class RecoverTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void groups_end_healthy_on_the_survivors_and_survive_a_second_disaster() throws Exception {
         hasGroups = true;
         found("A,B,C,D,E");

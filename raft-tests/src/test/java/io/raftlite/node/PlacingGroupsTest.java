@@ -103,7 +103,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void programs_clients_and_http_create_groups_in_both_zones_on_the_nodes_with_the_fewest() throws Exception {
         assertThat(nodes.get("A").create("first", "store", 2, WAIT).join()).isTrue();
         assertThat(admin.createGroup("second", "store", 2, WAIT)).isTrue();
@@ -125,7 +125,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void parallel_creates_of_a_client_spread_over_the_zones_and_the_nodes() {
         assertThat(admin.createGroup("first", "store", 3, WAIT)).isTrue();
         List<String> names = List.of("a", "b", "c", "d");
@@ -141,7 +141,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_program_restores_a_directory_over_the_zones_and_removes_a_node() throws Exception {
         Path backups = directory.resolve("monday");
         admin.createGroup("near", "store", List.of("A", "B"), WAIT);
@@ -177,7 +177,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void concurrent_creates_at_one_node_spread_their_groups() {
         assertThat(nodes.get("A")
                         .create("first", "store", Set.of("A", "B", "C"), WAIT)
@@ -195,7 +195,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_plan_does_not_move_a_later_group_with_the_same_name() throws Exception {
         for (String name : List.of("kept", "replaced")) {
             assertThat(nodes.get("A")
@@ -220,7 +220,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_move_to_a_node_that_has_stopped_times_out_and_the_next_plan_skips_its_group() {
         assertThat(nodes.get("A")
                         .create("orders", "store", Set.of("A", "B"), WAIT)
@@ -239,7 +239,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_node_that_misses_one_survey_does_not_count_as_down() {
         missesNextSurvey.add("C");
         assertThat(admin.chooseNodes("orders", "store", 2)).contains("C");
@@ -253,7 +253,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void the_client_of_a_group_ignores_later_changes_of_the_builder() {
         assertThat(admin.createGroup("orders", "store", 3, WAIT)).isTrue();
         RaftClient.Builder builder =
@@ -266,7 +266,7 @@ class PlacingGroupsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_node_that_has_lost_its_data_gets_no_group() throws Exception {
         for (String node : List.of("A", "B")) {
             await("the registration of C").atMost(WAIT).until(() -> get(node, "/api/v1/groups")

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** C is in the group "all" with A and B, and in "pair" with B alone, which cannot repair it. */
-@Tag("long")
+@Tag("operations")
 class RepairingGroupsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 

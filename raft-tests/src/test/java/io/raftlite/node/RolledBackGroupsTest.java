@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** C returns on an image from before its groups were moved or deleted. */
-@Tag("long")
+@Tag("operations")
 class RolledBackGroupsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 

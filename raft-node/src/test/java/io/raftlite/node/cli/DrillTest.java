@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The standby S is recovered beside production, which is the voter A. */
-@Tag("long")
+@Tag("operations")
 class DrillTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final String KEY = "/api/v1/kv/key";

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a node with groups: {@code data}, {@code recover}, {@code --check}, and scheduled backups. */
-@Tag("long")
+@Tag("operations")
 class GroupsOfflineTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes whose members restart at other addresses than those in the configuration. */
-@Tag("long")
+@Tag("operations")
 class MovedMembersTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -101,7 +101,7 @@ class NodeRemovalTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_group_that_arrives_during_the_removal_moves_too_and_a_deleted_one_does_not_stop_it() {
         create("first", "A", "B", "E");
 
@@ -116,7 +116,7 @@ class NodeRemovalTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_group_without_a_quorum_does_not_keep_the_others_on_the_lost_node() {
         create("broken", "A", "D", "E");
         create("healthy", "A", "B", "E");
@@ -131,7 +131,7 @@ class NodeRemovalTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_plan_does_not_move_a_group_that_another_command_has_moved() {
         create("orders", "A", "B", "D");
         MovePlan plan = client.admin().planRemoval("D");
@@ -145,7 +145,7 @@ class NodeRemovalTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void the_removal_of_the_last_node_of_a_zone_names_the_groups_that_one_zone_can_stop() {
         create("orders", "A", "B", "C");
 
