@@ -2,7 +2,7 @@ name: release checks
 
 on:
   schedule:
-    - cron: "47 1 * * *"
+    - cron: "47 1 * * 6"
   workflow_dispatch:
 
 permissions:
@@ -17,15 +17,15 @@ jobs:
       matrix:
         java: ["17", "25"]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # The tests of upgrades build the previous release.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.11"
       - name: Install the generators of clients
