@@ -32,9 +32,8 @@ public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unor
 
     /** Compares the newest sum that both digests have. */
     boolean matches(StateDigest other) {
-        return unorderedSum.isPresent() && other.unorderedSum.isPresent()
-                ? unorderedSum.equals(other.unorderedSum)
-                : sum == other.sum;
+        boolean bothHaveIt = unorderedSum.isPresent() && other.unorderedSum.isPresent();
+        return bothHaveIt ? unorderedSum.equals(other.unorderedSum) : sum == other.sum;
     }
 
     void writeTo(DataOutputStream out) throws IOException {
