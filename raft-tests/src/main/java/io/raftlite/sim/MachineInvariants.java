@@ -183,8 +183,13 @@ final class MachineInvariants {
         public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
             ByteBuffer shown = command.duplicate();
             ByteBuffer result = machine.apply(entry, command);
-            if (machine instanceof TypedMachine<?, ?, ?> typed && UnreadableResult.is(result)) {
-                throw new IllegalArgumentException(TypedMachine.programOf(typed).resultFault());
+            // A later check names a result that is null itself.
+            if (result != null && UnreadableResult.isIn(result)) {
+                throw new IllegalArgumentException(
+                        machine instanceof TypedMachine<?, ?, ?> typed
+                                ? TypedMachine.programOf(typed).resultFault()
+                                : "a TypedMachine inside this one cannot encode its result: "
+                                        + UnreadableResult.REASON);
             }
             requireInvariants(() -> format(this, shown));
             return result;

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -125,6 +127,26 @@ class StateMachineContractTest {
                         .commands(random -> new Put().commands().encode("x"))
                         .check())
                 .withMessageContaining("the result of apply is null: make it an Optional");
+    }
+
+    @Test
+    void a_result_that_is_null_is_reported_through_a_wrapper_that_tags_results() {
+        Supplier<StateMachine> wrapped = () -> new ForwardingMachine(new Put()) {
+            @Override
+            public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+                ByteBuffer inner = super.apply(entry, command);
+                return ByteBuffer.allocate(1 + inner.remaining())
+                        .put((byte) 7)
+                        .put(inner)
+                        .flip();
+            }
+        };
+
+        assertThatExceptionOfType(SimulationException.class)
+                .isThrownBy(() -> StateMachineContract.of(wrapped)
+                        .commands(random -> new Put().commands().encode("x"))
+                        .check())
+                .withMessageContaining("a TypedMachine inside this one cannot encode its result");
     }
 
     @Test
