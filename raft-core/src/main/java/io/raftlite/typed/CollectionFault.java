@@ -59,7 +59,7 @@ enum CollectionFault {
         return text;
     }
 
-    /** Returns the shapes that are never written as this type, because nothing could mend them when they are read. */
+    /** Returns the shapes that are never written as this type, because nothing could fix them when they are read. */
     static Map<CollectionShape, CollectionFault> refused(
             Class<?> declared, CollectionShape read, EncodingPurpose purpose) {
         boolean isAnySequence = declared == Collection.class || declared == Queue.class;

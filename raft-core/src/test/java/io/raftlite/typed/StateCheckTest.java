@@ -121,23 +121,28 @@ class StateCheckTest {
         assertThat(machine.faultAfter(1)).isEqualTo("state.open[].items is null: make it an Optional");
     }
 
+    /** A fault that no restore can fix, such as a null or a priority queue, must not end with this advice. */
+    private static String withOptOut(CollectionFault fault) {
+        return fault.text() + StateCheck.OPT_OUT;
+    }
+
     private static String ofInner(Map<String, Integer> inner) {
         return new Holder<List<Map<String, Integer>>>(List.of(inner)) {}.faultAfter(1);
     }
 
     @Test
     void a_map_that_comes_back_as_another_kind_is_reported() {
-        assertThat(ofInner(new TreeMap<>())).isEqualTo("state[] " + CollectionFault.SORTING.text());
-        assertThat(ofInner(new TreeMap<>(Comparator.reverseOrder()))).endsWith(CollectionFault.COMPARATOR.text());
-        assertThat(ofInner(Collections.synchronizedMap(new TreeMap<>()))).endsWith(CollectionFault.SORTING.text());
-        assertThat(ofInner(new ConcurrentHashMap<>())).endsWith(CollectionFault.CONCURRENT_MAP.text());
-        assertThat(ofInner(new LinkedHashMap<>(4, 1, true))).endsWith(CollectionFault.EVICTION.text());
+        assertThat(ofInner(new TreeMap<>())).isEqualTo("state[] " + withOptOut(CollectionFault.SORTING));
+        assertThat(ofInner(new TreeMap<>(Comparator.reverseOrder()))).endsWith(withOptOut(CollectionFault.COMPARATOR));
+        assertThat(ofInner(Collections.synchronizedMap(new TreeMap<>()))).endsWith(withOptOut(CollectionFault.SORTING));
+        assertThat(ofInner(new ConcurrentHashMap<>())).endsWith(withOptOut(CollectionFault.CONCURRENT_MAP));
+        assertThat(ofInner(new LinkedHashMap<>(4, 1, true))).endsWith(withOptOut(CollectionFault.EVICTION));
     }
 
     @Test
     void a_queue_that_comes_back_as_another_kind_is_reported() {
         assertThat(new Holder<Queue<String>>(new ArrayBlockingQueue<>(3)) {}.faultAfter(1))
-                .endsWith(CollectionFault.BOUND.text());
+                .endsWith(withOptOut(CollectionFault.BOUND));
         assertThat(new Holder<Queue<String>>(new PriorityQueue<>()) {}.faultAfter(1))
                 .endsWith(CollectionFault.HEAP.text());
     }
