@@ -50,7 +50,7 @@ interface ValueFormat {
 
     /**
      * Adds to a copy what later changes of a value must not reach. Returns true if this value cannot change after all: the copy then shares it
-     * instead. It runs no constructor of the program, and is not called for an {@linkplain #isImmutable immutable} type.
+     * instead. It runs no constructor of the program. Of the {@linkplain #isImmutable immutable} types, only a map's entry gets this call.
      */
     boolean capture(Object value, StateCopy copy);
 
