@@ -139,8 +139,8 @@ public final class ApiDispatcher implements HttpHandler {
                             + " requests open at this node, which is the limit for one name");
         }
         if (WATCH_PATHS.contains(route.path())) {
-            boolean isResuming = route.parameters().contains(Parameter.RESUME) && Exchanges.asksToResume(exchange);
-            Exchanges.whenComplete(exchange, WaitBudget.ofProcess().admit(client, isResuming)::close);
+            Exchanges.whenComplete(
+                    exchange, WaitBudget.ofProcess().admit(client, Exchanges.asksToResume(exchange))::close);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.GroupPath;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HttpString;
 import java.util.Objects;
@@ -39,8 +41,9 @@ public final class Exchanges {
         }
     }
 
-    /** Returns whether a request continues a stream that has ended, which a full node prefers to new ones. */
+    /** Returns whether a request continues a subscription that has ended, which a full node prefers to new ones. */
     static boolean asksToResume(HttpServerExchange exchange) {
-        return exchange.getQueryString().contains(Parameter.RESUME + "=true");
+        return GroupPath.withoutGroup(exchange.getRequestPath()).equals(ApiRoute.SUBSCRIPTIONS.path())
+                && exchange.getQueryString().contains(Parameter.RESUME + "=true");
     }
 }
