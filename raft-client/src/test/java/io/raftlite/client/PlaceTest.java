@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class PlaceTest {
     private static final String PATH = "/api/v1/locks";
+    private static final String BATCH = "/api/v1/submit-batch";
     private static final String QUEUE = PATH + "/jobs/nightly";
     private static final Response HELD = place(true, 0);
     private static final Response GIVEN_BACK = new Response(200, "{\"deleted\":1}");
@@ -118,6 +119,36 @@ class PlaceTest {
 
         assertThat(node.keys()).hasSize(3);
         assertThat(node.keys().stream().distinct()).hasSize(1);
+    }
+
+    /** The first acquisitions of a client use idempotency keys. */
+    private void takeEightOthers() {
+        node.on(PATH, HELD);
+        for (int i = 0; i < 8; i++) {
+            client.takePlace("other", "", lease, Duration.ofMinutes(1)).first().join();
+        }
+    }
+
+    @Test
+    void a_place_that_the_session_has_certainly_not_taken_is_taken_with_a_key() {
+        takeEightOthers();
+        node.on(BATCH, FakeNode.each(FakeNode.unknownFrame()));
+
+        assertThat(take(Duration.ofMinutes(1)).first().join()).isEqualTo(41);
+
+        assertThat(node.received(BATCH)).isNotEmpty();
+        assertThat(asked()).containsOnlyOnce("POST " + QUEUE);
+    }
+
+    @Test
+    void a_place_whose_result_has_ended_with_the_session_costs_its_lease_and_is_not_taken_again() {
+        takeEightOthers();
+        node.on(BATCH, broken(), FakeNode.each(problem(410, "session-expired", "not-applied", false)));
+
+        assertThat(take(Duration.ofMinutes(1)).first()).failsWithin(Duration.ofMinutes(1));
+
+        assertThat(lease.isAlive()).isFalse();
+        assertThat(asked()).doesNotContain("POST " + QUEUE);
     }
 
     @Test

@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -133,6 +135,35 @@ class FrameworkRecipesTest {
 
         assertThat(List.of(calls.take(), calls.take())).containsExactly("revoked a", "granted b");
         second.close();
+    }
+
+    @Test
+    void a_callback_that_throws_is_revoked_and_one_that_swallows_its_interrupt_still_ends() throws Exception {
+        BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+        AtomicInteger terms = new AtomicInteger();
+        LeaderElection election = LeaderElection.withCallbacks(
+                other,
+                "careless",
+                "a",
+                token -> {
+                    calls.add("granted");
+                    if (terms.incrementAndGet() == 1) {
+                        throw new IllegalStateException("the work cannot start");
+                    }
+                    try {
+                        new CountDownLatch(1).await();
+                    } catch (InterruptedException swallowed) {
+                        calls.add("interrupted");
+                    }
+                },
+                () -> calls.add("revoked"),
+                DAY);
+        assertThat(List.of(calls.take(), calls.take(), calls.take())).containsExactly("granted", "revoked", "granted");
+
+        election.close();
+
+        assertThat(calls).containsExactly("interrupted", "revoked");
+        assertThat(LeaderElection.leader(other, "careless")).isEmpty();
     }
 
     @Test

@@ -82,6 +82,27 @@ class LostLeaseTest {
     }
 
     @Test
+    void a_lost_lease_is_revoked_only_by_its_last_user() throws Exception {
+        node.on(RENEW, FakeNode.problem(503, "no-leader", "not-applied", true));
+        Lease one = client.sharedLease(Duration.ofSeconds(3));
+        Lease other = client.sharedLease(Duration.ofSeconds(3));
+        String revocation = "/api/v1/leases/" + one.id();
+        CountDownLatch lost = new CountDownLatch(2);
+        one.onLost(lost::countDown);
+        other.onLost(lost::countDown);
+        lost.await();
+
+        one.close();
+        // A request that the close had begun would be ahead of this one.
+        client.lease(Duration.ofHours(1)).opened().join();
+        assertThat(node.received(revocation)).isEmpty();
+
+        other.close();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !node.received(revocation).isEmpty());
+    }
+
+    @Test
     void a_lease_ends_with_its_client_before_its_listeners_run() {
         Lease lease = client.lease(Duration.ofMinutes(5));
         assertThat(client.takePlace("jobs", "", lease, Duration.ofMinutes(1))

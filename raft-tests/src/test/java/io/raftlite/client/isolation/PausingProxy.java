@@ -44,7 +44,7 @@ final class PausingProxy implements AutoCloseable {
         resumed.countDown();
     }
 
-    /** Closes the connections, and leads new ones to another node. */
+    /** Closes the connections, drops what waits in them, and leads new ones to another node. */
     void redirect(URI other) {
         node = other;
         disconnect();
@@ -74,6 +74,9 @@ final class PausingProxy implements AutoCloseable {
                     pause();
                 }
                 resumed.await();
+                if (from.isClosed()) {
+                    return;
+                }
                 to.getOutputStream().write(buffer, 0, count);
             }
         }
