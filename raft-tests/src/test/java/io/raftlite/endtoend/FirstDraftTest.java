@@ -105,7 +105,7 @@ class FirstDraftTest {
         await().atMost(WAIT)
                 .untilAsserted(() -> assertThat(client.admin().examine().findings())
                         .filteredOn(finding -> !finding.isProblem())
-                        .anyMatch(note -> note.what().contains("of A, B: state[] would no longer sort"))
+                        .anyMatch(note -> note.what().contains("bring back the state: state[] would no longer sort"))
                         .anyMatch(note -> note.advice().contains("checkData")));
         assertThat(get("/api/v1/status?notes=true"))
                 .contains("state-unfaithful", "data-unchecked")

@@ -76,6 +76,8 @@ class HealthViewsTest {
         Row row = expected(code);
         String words = row.health.replace('-', ' ');
         Members members = MemberLists.of(json("{members: " + MEMBERS + "}"));
+        // Only notes without the names of nodes can be merged for groups on different nodes.
+        boolean isAboutProgram = code == ConditionCode.STATE_UNFAITHFUL || code == ConditionCode.DATA_UNCHECKED;
 
         ClusterStatus status = ClusterStatus.of(
                 NODES.stream().collect(Collectors.toMap(id -> URI.create("http://" + id + ":1"), id -> status(id, code)
@@ -89,7 +91,7 @@ class HealthViewsTest {
         assertThat(StatusView.health(status)).isEqualTo(row.health.equals("ok") ? "healthy" : "degraded");
         assertThat(status.findings())
                 .extracting(Finding::what)
-                .anyMatch(what -> what.contains("C") && what.contains(row.finding));
+                .anyMatch(what -> what.contains("C") != isAboutProgram && what.contains(row.finding));
         assertThat(StatusView.lines(status, List.of(), false).get(3)).contains(" " + words + " ");
         assertThat(HealthCommand.hasCaughtUp(status, status.nodes().get(2), 0))
                 .isEqualTo(row.tolerates == 1 && code != ConditionCode.CATCHING_UP);
