@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 enum CollectionFault {
     HEAP(
-            "is a priority queue, and would be read as a list: use a TreeSet of Comparable elements, and declare it as a TreeSet"),
+            "is a priority queue, and would be read as a list: write the copy new ArrayDeque<>(queue) instead, and add its elements to a priority queue after reading"),
     SET_AS_LIST("is a set, and would be restored as a list: declare it as a Set, or as a SortedSet if it is sorted"),
     COMPARATOR("has a comparator that cannot be restored: " + Remedy.NATURAL_ORDER),
     COMPARATOR_READS_STATE("has a comparator that can read the state, which a restore has not built yet: "

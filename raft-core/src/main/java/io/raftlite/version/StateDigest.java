@@ -30,10 +30,9 @@ public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unor
                 last, type, (out.sizeBytes << Integer.SIZE) | out.crc.getValue(), OptionalLong.of(unordered));
     }
 
-    /** Compares the newest sum that both digests have. */
+    /** Either sum suffices: an array that has become a list keeps only the first, and a list of a hash map's entries only the second. */
     boolean matches(StateDigest other) {
-        boolean bothHaveIt = unorderedSum.isPresent() && other.unorderedSum.isPresent();
-        return bothHaveIt ? unorderedSum.equals(other.unorderedSum) : sum == other.sum;
+        return sum == other.sum || (unorderedSum.isPresent() && unorderedSum.equals(other.unorderedSum));
     }
 
     void writeTo(DataOutputStream out) throws IOException {

@@ -117,7 +117,7 @@ class DeclaredTypesTest {
         Codec<Loose> codec = Codec.of(Loose.class).forSnapshots();
 
         assertThatThrownBy(() -> codec.encode(new Loose(new PriorityQueue<>(), List.of())))
-                .hasMessageContaining("use a TreeSet");
+                .hasMessageContaining("new ArrayDeque<>(queue)");
         assertThatThrownBy(() -> codec.encode(new Loose(new ArrayDeque<>(), Set.of())))
                 .hasMessageContaining("declare it as a Set");
     }

@@ -121,7 +121,7 @@ class StateCheckTest {
         assertThat(machine.faultAfter(1)).isEqualTo("state.open[].items is null: make it an Optional");
     }
 
-    /** A fault that no restore can fix, such as a null or a priority queue, must not end with this advice. */
+    /** A fault that prevents a snapshot, such as a null or a priority queue, must not end with this advice. */
     private static String withOptOut(CollectionFault fault) {
         return fault.text() + StateCheck.OPT_OUT;
     }
@@ -298,10 +298,31 @@ class StateCheckTest {
 
     /** The sum is on disk, and a later release that computed another one would halt. */
     @Test
-    void the_unordered_sum_is_fixed_and_the_same_for_an_array_and_a_list() throws IOException {
+    void the_unordered_sum_is_fixed_and_ignores_the_order_of_a_list() throws IOException {
         assertThat(sumOf(new Holder<List<Long>>(List.of(1L, 2L)) {}))
-                .isEqualTo(sumOf(new Holder<long[]>(new long[] {2, 1}) {}))
+                .isEqualTo(sumOf(new Holder<List<Long>>(List.of(2L, 1L)) {}))
                 .isEqualTo(-4001901528120861962L);
+    }
+
+    @Test
+    void a_balance_that_moves_to_another_slot_of_an_array_changes_the_unordered_sum() throws IOException {
+        assertThat(sumOf(new Holder<long[]>(new long[] {100, 0}) {}))
+                .isNotEqualTo(sumOf(new Holder<long[]>(new long[] {0, 100}) {}));
+    }
+
+    @Test
+    void the_remedy_for_a_priority_queue_keeps_its_equal_elements_and_their_order() {
+        Comparator<String> byLength = Comparator.comparing(String::length);
+        Queue<String> live = new PriorityQueue<>(byLength);
+        live.addAll(List.of("ccc", "a", "bb", "a", "d", "ee"));
+        var machine = new Holder<Queue<String>>(new ArrayDeque<>(live)) {};
+        Queue<String> restored = new PriorityQueue<>(byLength);
+
+        restored.addAll(machine.state);
+
+        assertThat(CollectionFault.HEAP.text()).contains("new ArrayDeque<>(queue)");
+        assertThat(machine.faultAfter(1)).isEmpty();
+        assertThat(restored).containsExactlyElementsOf(live);
     }
 
     private static long sumOf(Holder<?> machine) throws IOException {

@@ -35,6 +35,14 @@ class StateDigestTest {
                 .isTrue();
     }
 
+    @Test
+    void equal_bytes_match_although_an_array_has_become_a_list() throws IOException {
+        StateDigest ofArray = stored(1, OptionalLong.of(5));
+
+        assertThat(stored(1, OptionalLong.of(6)).matches(ofArray)).isTrue();
+        assertThat(stored(2, OptionalLong.of(6)).matches(ofArray)).isFalse();
+    }
+
     private static StateDigest stored(long sum, OptionalLong unordered) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         new StateDigest(new EntryId(1, 1), Schema.NONE, sum, unordered).writeTo(new DataOutputStream(bytes));
