@@ -106,6 +106,17 @@ class LogsAndUsageTest {
     }
 
     @Test
+    void usage_by_token_says_why_it_lists_nothing() {
+        FakeNode.Response clients = new FakeNode.Response(200, "{\"connections\":3}");
+        first.on("/api/v1/clients", clients);
+        second.on("/api/v1/clients", clients);
+
+        assertThat(cli.run("usage", "--by-token", "--for", "1ms")).isZero();
+
+        assertThat(cli.err()).contains("no node reports a token");
+    }
+
+    @Test
     void usage_without_a_leader_has_the_locks_that_a_member_knows() {
         stubMembers("candidate");
         FakeNode.Response clients = new FakeNode.Response(200, "{\"connections\":3}");
