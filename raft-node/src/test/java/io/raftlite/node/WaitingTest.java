@@ -251,6 +251,8 @@ class WaitingTest {
         assertThat(response(last)).contains("overloaded");
         String lock = path.replace("machine/read", "locks/l?lease=1&wait=1m");
         assertThat(response(post(node, lock))).as("any other wait").contains("overloaded");
+        assertThat(WaitBudget.ofProcess().recentRefusal(System.nanoTime()))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("forwards too many"));
 
         assertThat(response(post(node, path))).startsWith("HTTP/1.1 200");
     }

@@ -134,15 +134,20 @@ public final class WaitBudget {
                 ? "too many watches and waiters are open"
                 : "the token '" + client + "' has too many watches and waiters open";
         // Only the operator learns the name of another token.
-        refusal = detail
+        noteRefusal(detail
                 + bytesByClient.entrySet().stream()
                         .max(Map.Entry.comparingByValue())
                         .filter(largest -> client.isEmpty())
                         .map(largest -> ", and the token '" + largest.getKey() + "' has the most")
-                        .orElse("");
+                        .orElse(""));
+        return new ProblemException(Problem.OVERLOADED, detail + " at this node; try another one");
+    }
+
+    /** Reports a refused waiter to the operator, also one that fits this budget but not another limit. */
+    synchronized void noteRefusal(String reason) {
+        refusal = reason;
         refusals++;
         refusedNanos = System.nanoTime();
-        return new ProblemException(Problem.OVERLOADED, detail + " at this node; try another one");
     }
 
     /** Returns whether a client may open a batch stream. Without one it sends requests, so that is no refusal to report. */
