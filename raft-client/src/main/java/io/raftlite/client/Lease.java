@@ -84,7 +84,7 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Runs {@code listener} once when the lease is lost: it could not be renewed in time, it could not be opened, a
-     * {@linkplain #requireKey required key} was deleted, the client's session expired while it was unknown whether a {@link Place} was taken,
+     * {@linkplain #requireKey required key} was deleted, the client's session expired or a backup was restored while it was unknown whether a {@link Place} was taken,
      * or the client was closed. This happens before the cluster ends
      * the lease. If it is lost already, the listener runs at once. {@link #close} is no loss.
      *
