@@ -92,7 +92,8 @@ public final class BatchCaller {
 
     /** Sends a request, in a batch if it is a command or query for the state machine. */
     public void call(URI node, Attempt attempt) {
-        if (attempt.request().isBatchable()) {
+        // The client's close has ended the queues.
+        if (attempt.request().isBatchable() && !caller.outlivesOwner()) {
             Target target = target(Key.of(node, attempt), attempt);
             target.queue.add(target.destination, attempt);
             return;

@@ -135,7 +135,7 @@ public final class LeaderCaller {
     /**
      * Lets the release of a lock or a lease outlive the client, which a framework may close first.
      *
-     * @param last is sent if {@code sent} fails and the client is closed; it must be repeatable, and join no batch
+     * @param last is sent if {@code sent} fails and the client is closed; it must be repeatable
      */
     public CompletableFuture<NodeResponse> orAfterClose(CompletableFuture<NodeResponse> sent, ClientRequest last) {
         // Without a cluster, a program with many locks waits only for the first.

@@ -47,15 +47,14 @@ final class PersistentSender implements BoundedSendQueue.Sender {
     }
 
     private void attempt(ClientRequest request, Deadline deadline, CompletableFuture<NodeResponse> result) {
-        var unused = leader.send(request, deadline).whenComplete((response, failure) -> {
+        var unused = sendOnce(request, deadline).whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(response);
                 return;
             }
             RaftClientException reason = ClientFutures.toClientException(failure);
             boolean isUnknown = reason instanceof RaftClientException.OutcomeUnknown;
-            RaftClientException first = unknown == null && isUnknown ? reason : unknown;
-            unknown = first;
+            RaftClientException first = unknown;
             refusals += isUnknown || reason instanceof RaftClientException.Unavailable ? 0 : 1;
             if (first == null) {
                 result.completeExceptionally(reason);
@@ -68,6 +67,18 @@ final class PersistentSender implements BoundedSendQueue.Sender {
             } else {
                 leader.caller().later(PAUSE.toNanos(), () -> attempt(request, leader.deadline(), result));
             }
+        });
+    }
+
+    /** A release after the client's close needs the result, so an unknown result is then fetched once more. */
+    private CompletableFuture<NodeResponse> sendOnce(ClientRequest request, Deadline deadline) {
+        CompletableFuture<NodeResponse> sent = leader.send(request, deadline);
+        return sent.exceptionallyCompose(failure -> {
+            RaftClientException reason = ClientFutures.toClientException(failure);
+            if (unknown == null && reason instanceof RaftClientException.OutcomeUnknown) {
+                unknown = reason;
+            }
+            return unknown == null ? sent : leader.orAfterClose(sent, request);
         });
     }
 }

@@ -611,6 +611,11 @@ public final class HttpCaller implements AutoCloseable {
         return new HttpCaller(this, endpoints, /* outlivesOwner= */ true);
     }
 
+    /** Returns whether this caller is from {@link #afterClose}. */
+    public boolean outlivesOwner() {
+        return outlivesOwner;
+    }
+
     /** Reads the response to a single command in bytes. */
     private static CommandFrames.Done result(Response response, byte[] body) throws ProtocolException {
         try {

@@ -19,6 +19,7 @@ final class PausingProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 200, InetAddress.getByName("localhost"));
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicReference<String> trigger = new AtomicReference<>();
+    private volatile boolean passesTrigger;
     private volatile URI node;
     private volatile CountDownLatch resumed = new CountDownLatch(0);
 
@@ -37,6 +38,12 @@ final class PausingProxy implements AutoCloseable {
 
     /** Pauses as soon as a request or response contains this text. */
     void pauseAt(String text) {
+        trigger.set(text);
+    }
+
+    /** Passes on the next request that contains this text, and pauses before its response. */
+    void pauseAfter(String text) {
+        passesTrigger = true;
         trigger.set(text);
     }
 
@@ -72,6 +79,10 @@ final class PausingProxy implements AutoCloseable {
                         && new String(buffer, 0, count, StandardCharsets.ISO_8859_1).contains(text)
                         && trigger.compareAndSet(text, null)) {
                     pause();
+                    if (passesTrigger) {
+                        to.getOutputStream().write(buffer, 0, count);
+                        continue;
+                    }
                 }
                 resumed.await();
                 if (from.isClosed()) {

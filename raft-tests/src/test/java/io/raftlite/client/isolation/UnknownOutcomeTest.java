@@ -76,6 +76,23 @@ class UnknownOutcomeTest {
     }
 
     @Test
+    void a_place_that_is_closed_after_its_client_is_removed_although_its_token_had_not_arrived() {
+        IntStream.range(0, 10)
+                .forEach(i -> Lock.acquire(client, "warm-up", WAIT, DAY).close());
+        Lease lease = client.lease(DAY);
+        lease.opened().join();
+        proxy.pauseAfter("jobs/");
+        Place place = client.takePlace("jobs", "a", lease, DAY);
+        await().atMost(WAIT).until(() -> direct.holder("jobs").join().isPresent());
+
+        client.close();
+        proxy.resume();
+        place.close();
+
+        await().atMost(WAIT).until(() -> direct.holder("jobs").join().isEmpty());
+    }
+
+    @Test
     void a_release_that_has_timed_out_still_frees_the_lock() {
         Lock lock = Lock.acquire(client, "jobs", WAIT, DAY);
 
