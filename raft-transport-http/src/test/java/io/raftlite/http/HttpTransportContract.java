@@ -163,6 +163,10 @@ abstract class HttpTransportContract {
         b.core = Messages::yes;
         a.send(heartbeat(a, b, 1));
         Await.next(a.received);
+        // Appends have their own connection. If its handshake were read after the crash, the peer would seem to be
+        // back.
+        a.send(append(a, b, 1, command(1, "x")));
+        Await.next(a.received);
         assertThat(a.peer().reachable()).isTrue();
 
         b.stopServer();
