@@ -6,10 +6,13 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HttpString;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.regex.Pattern;
 import org.xnio.XnioIoThread;
 
 /** Shortcuts for Undertow's exchanges and I/O threads. */
 public final class Exchanges {
+    private static final Pattern FORWARD_TARGET = Pattern.compile("^" + ApiRoute.FORWARD.prefix() + "[^/]+");
+
     private Exchanges() {}
 
     /** Returns the first value of a header of the request, or the empty text. */
@@ -43,7 +46,8 @@ public final class Exchanges {
 
     /** Returns whether a request continues a subscription that has ended, which a full node prefers to new ones. */
     static boolean asksToResume(HttpServerExchange exchange) {
-        return GroupPath.withoutGroup(exchange.getRequestPath()).equals(ApiRoute.SUBSCRIPTIONS.path())
+        String path = FORWARD_TARGET.matcher(exchange.getRequestPath()).replaceFirst("");
+        return GroupPath.withoutGroup(path).equals(ApiRoute.SUBSCRIPTIONS.path())
                 && exchange.getQueryString().contains(Parameter.RESUME + "=true");
     }
 }

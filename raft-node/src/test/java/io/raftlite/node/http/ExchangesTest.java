@@ -11,6 +11,9 @@ class ExchangesTest {
     @CsvSource({
         "/api/v1/subscriptions, resume=true, true",
         "/groups/orders/api/v1/subscriptions, resume=true, true",
+        "/api/v1/forward/host2:5000/api/v1/subscriptions, resume=true, true",
+        "/api/v1/forward/host2:5000/groups/orders/api/v1/subscriptions, resume=true, true",
+        "/api/v1/forward/host2:5000/api/v1/locks/jobs/41, resume=true, false",
         "/api/v1/subscriptions, resume=false, false",
         "/groups/orders/api/v1/locks/jobs/41, wait=3s&resume=true, false"
     })
