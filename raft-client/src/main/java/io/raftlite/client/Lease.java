@@ -84,8 +84,7 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Runs {@code listener} once when the lease is lost: it could not be renewed in time, it could not be opened, a
-     * {@linkplain #requireKey required key} was deleted, the client's session expired or a backup was restored while it was unknown whether a {@link Place} was taken,
-     * or the client was closed. This happens before the cluster ends
+     * {@linkplain #requireKey required key} was deleted, or the client was closed. This happens before the cluster ends
      * the lease. If it is lost already, the listener runs at once. {@link #close} is no loss.
      *
      * <p>Listeners run on threads of the client, and may block without delaying others.
@@ -186,7 +185,7 @@ public final class Lease implements AutoCloseable {
         return state.isOver(System.nanoTime());
     }
 
-    /** Gives the lease no further users, so that it ends after the present ones. */
+    /** Gives the lease no further users, so that the last of the present ones ends it. */
     void stopSharing() {
         leases.stopSharing(state);
     }
@@ -194,10 +193,5 @@ public final class Lease implements AutoCloseable {
     /** Renews the lease at once, to find out whether the cluster still has it. */
     void renewNow() {
         leases.renewNow(state);
-    }
-
-    /** Makes all users lose the lease. */
-    void abandon(RaftClientException reason) {
-        leases.abandon(state, reason);
     }
 }

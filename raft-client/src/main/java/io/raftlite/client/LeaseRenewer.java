@@ -382,22 +382,22 @@ final class LeaseRenewer {
 
     /**
      * Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL. A lost one is revoked too,
-     * because the cluster does not count the time of an outage. Nobody waits for that, unless the client is closed.
+     * because the cluster does not count the time of an outage. Nobody waits for a lost or shared one, unless the client is closed.
      */
     CompletableFuture<?> release(LeaseState lease, Lease user) {
-        boolean isLost;
+        boolean isAwaited;
         synchronized (this) {
             lease.users.remove(user);
             lease.holders--;
             lease.usedUntil(System.nanoTime());
-            isLost = !all.containsKey(lease.id());
-            if (lease.holders > 0 || (lease.isShared() && !isLost && !isClientClosed())) {
+            isAwaited = !lease.isShared() && all.containsKey(lease.id());
+            if (lease.holders > 0 || (lease.equals(shared.get(lease.ttl())) && !isClientClosed())) {
                 return CompletableFuture.completedFuture(null);
             }
             all.remove(lease.id());
         }
         CompletableFuture<?> revoked = revokeIfReleased(lease);
-        return isLost && !(isClientClosed() && lease.isOpen()) ? CompletableFuture.completedFuture(null) : revoked;
+        return isAwaited || (isClientClosed() && lease.isOpen()) ? revoked : CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<?> revokeIfReleased(LeaseState lease) {
@@ -410,13 +410,14 @@ final class LeaseRenewer {
         return lease.opened().thenCompose(open -> cluster.caller().delayClose(requests.end(lease)));
     }
 
-    /** Treats a lease as lost, because it may have a key that this client cannot find. */
-    void abandon(LeaseState lease, RaftClientException reason) {
-        lose(List.of(lease), reason);
-    }
-
-    synchronized void stopSharing(LeaseState lease) {
-        shared.remove(lease.ttl(), lease);
+    void stopSharing(LeaseState lease) {
+        synchronized (this) {
+            if (!shared.remove(lease.ttl(), lease) || lease.holders > 0) {
+                return;
+            }
+            all.remove(lease.id());
+        }
+        var unused = revokeIfReleased(lease);
     }
 
     /**

@@ -215,14 +215,17 @@ public final class Place implements AutoCloseable {
 
     private void failed(RaftClientException reason) {
         boolean isReplaced = reason.code().equals(ErrorCodes.CLUSTER_REPLACED);
-        if (isReplaced || reason.code().equals(ErrorCodes.LEASE_EXPIRED)) {
+        boolean isExpired = isReplaced || reason.code().equals(ErrorCodes.LEASE_EXPIRED);
+        if (isExpired) {
             lease.renewNow();
         }
         if (cluster.caller().isClosed()) {
             leave(ClientFutures.closed());
             return;
         }
-        if (!ClientFutures.isFinal(reason) && !deadline.isOver()) {
+        if (requests.isResultLost()) {
+            leave(isExpired || lease.isOver() ? expired() : notAcquired(reason));
+        } else if (!ClientFutures.isFinal(reason) && !deadline.isOver()) {
             cluster.caller().later(PAUSE_NANOS, this::poll);
         } else if (reason instanceof OutcomeUnknown) {
             leaveIfLate(reason);
@@ -231,12 +234,15 @@ public final class Place implements AutoCloseable {
         }
     }
 
-    /** The place is released, so the caller need not care whether it was taken. */
     private void leaveIfLate(RaftClientException unknown) {
         if (deadline.isOver()) {
-            leave(new Unavailable(
-                    "the lock was not acquired: " + unknown.getMessage(), unknown.code(), unknown.advice()));
+            leave(notAcquired(unknown));
         }
+    }
+
+    /** The place is released, or ends with its lease. So the caller need not care whether it was taken. */
+    private static Unavailable notAcquired(RaftClientException unknown) {
+        return new Unavailable("the lock was not acquired: " + unknown.getMessage(), unknown.code(), unknown.advice());
     }
 
     private void lost() {
@@ -255,7 +261,8 @@ public final class Place implements AutoCloseable {
     /**
      * Leaves the queue, which releases the lock if this place holds it. Waits until the cluster has done so, for the client's
      * timeout at most; if it cannot be reached or refuses, the client keeps trying. It also works once the client is closed, within
-     * two seconds. If the lease is lost, it does not wait. If the client was closed before this place was {@link #taken}, close its lease too.
+     * two seconds. If the lease is lost, it does not wait.
+     * If it has failed with {@code restored}, {@code already-seen} or {@code session-expired}, its token is unknown: close its lease too.
      */
     @Override
     public void close() {

@@ -6,6 +6,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RequestOptions;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
@@ -22,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the requests that take, poll and remove one {@link Place}, which decides when. The place is taken either in the session or with an
@@ -37,6 +40,8 @@ final class PlaceRequests {
         /** The result is an old one. */
         UNKNOWN
     }
+
+    private static final Logger logger = LoggerFactory.getLogger(PlaceRequests.class);
 
     private final ClientContext cluster;
     private final String queue;
@@ -55,6 +60,7 @@ final class PlaceRequests {
     /** The fencing token; 0 until the cluster has assigned it. */
     private volatile long token;
 
+    private volatile boolean isResultLost;
     private volatile @Nullable String otherQueue;
     private @Nullable ClientRequest keyed;
 
@@ -104,21 +110,16 @@ final class PlaceRequests {
                     if (failure == null) {
                         result.complete(rank);
                     } else {
-                        onSessionFailure(ClientFutures.toClientException(failure));
+                        inSession = isResultLost ? result : null;
                         result.completeExceptionally(failure);
                     }
                 });
         return result;
     }
 
-    private void onSessionFailure(RaftClientException reason) {
-        if (!(reason instanceof RaftClientException.OutcomeUnknown)) {
-            inSession = null;
-        } else if (!lease.isOver() && !cluster.caller().isClosed()) {
-            // The session has ended with the result. Only the end of the lease can remove a place whose token nobody
-            // knows.
-            lease.abandon(reason);
-        }
+    /** Returns whether the place may exist, but no request can find its token. Only the end of the lease removes it then. */
+    boolean isResultLost() {
+        return isResultLost;
     }
 
     boolean usesSession() {
@@ -136,13 +137,28 @@ final class PlaceRequests {
 
     private CompletableFuture<Rank> counted(CompletableFuture<NodeResponse> enqueue) {
         return enqueue.whenComplete((response, failure) -> {
-                    if (failure != null
-                            && !(ClientFutures.toClientException(failure)
-                                    instanceof RaftClientException.OutcomeUnknown)) {
-                        possibleEnqueues.decrementAndGet();
+                    if (failure != null) {
+                        onEnqueueFailure(ClientFutures.toClientException(failure));
                     }
                 })
                 .thenApply(this::read);
+    }
+
+    private void onEnqueueFailure(RaftClientException reason) {
+        if (!(reason instanceof RaftClientException.OutcomeUnknown)) {
+            possibleEnqueues.decrementAndGet();
+        } else if (usesSession() || ClientCodes.LOST_RESULT.contains(reason.code())) {
+            // The session has retried as long as that could help. Other locks keep the lease, but no new one extends
+            // it.
+            isResultLost = true;
+            lease.stopSharing();
+            if (!lease.isOver() && !cluster.caller().isClosed() && !isAbsent(reason)) {
+                logger.warn(
+                        "a place may block its lock until the other users of its lease are closed name={} reason={}",
+                        queue,
+                        reason.getMessage());
+            }
+        }
     }
 
     CompletableFuture<Rank> poll(Duration wait) {
@@ -190,6 +206,7 @@ final class PlaceRequests {
         CompletableFuture<Rank> pending = inSession;
         if (token == 0
                 && (possibleEnqueues.get() == 0
+                        || isResultLost
                         || (lease.isOver() && !cluster.caller().isClosed()))) {
             return CompletableFuture.completedFuture(null);
         }

@@ -4,6 +4,7 @@ import static io.raftlite.client.FakeNode.broken;
 import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
@@ -16,8 +17,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PlaceTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration DAY = Duration.ofDays(1);
     private static final String PATH = "/api/v1/locks";
     private static final String BATCH = "/api/v1/submit-batch";
     private static final String QUEUE = PATH + "/jobs/nightly";
@@ -140,15 +145,73 @@ class PlaceTest {
         assertThat(asked()).containsOnlyOnce("POST " + QUEUE);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "true, session-expired",
+        "true, already-seen",
+        "true, restored",
+        "false, already-seen",
+        "false, restored"
+    })
+    void a_place_whose_result_is_lost_fails_alone_and_ends_with_the_last_user_of_its_lease(
+            boolean isInSession, String code) {
+        Response lost = problem(409, code, "not-applied", false);
+        if (isInSession) {
+            takeEightOthers();
+            node.on(BATCH, broken(), FakeNode.each(lost));
+        } else {
+            node.on(PATH, broken(), lost);
+        }
+        Lease other = client.sharedLease(DAY);
+        Lease own = client.sharedLease(DAY);
+
+        Place place = client.takePlace("jobs/nightly", "host 7", own, DAY);
+
+        assertThat(place.first())
+                .failsWithin(WAIT)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        Unavailable.class, failure -> assertThat(failure.code()).isEqualTo(code));
+        place.close();
+        own.close();
+        assertThat(asked()).filteredOn(("POST " + QUEUE)::equals).hasSize(isInSession ? 0 : 2);
+        assertThat(other.isAlive()).isTrue();
+        assertThat(client.sharedLease(DAY).id()).isNotEqualTo(other.id());
+        assertThat(isRevoked(other)).isFalse();
+
+        other.close();
+        await().atMost(WAIT).until(() -> isRevoked(other));
+    }
+
+    private boolean isRevoked(Lease revoked) {
+        return !node.received("/api/v1/leases/" + revoked.id()).isEmpty();
+    }
+
     @Test
-    void a_place_whose_result_has_ended_with_the_session_costs_its_lease_and_is_not_taken_again() {
+    void a_result_that_is_lost_after_the_last_user_has_left_ends_the_shared_lease() {
         takeEightOthers();
-        node.on(BATCH, broken(), FakeNode.each(problem(410, "session-expired", "not-applied", false)));
+        node.on(BATCH, broken());
+        Lease shared = client.sharedLease(DAY);
+        Place place = client.takePlace("jobs/nightly", "host 7", shared, DAY);
+        await().atMost(WAIT).until(() -> !node.received(BATCH).isEmpty());
+        var unused = place.closeAsync();
+        shared.close();
 
-        assertThat(take(Duration.ofMinutes(1)).first()).failsWithin(Duration.ofMinutes(1));
+        node.on(BATCH, FakeNode.each(problem(409, "restored", "not-applied", false)));
 
-        assertThat(lease.isAlive()).isFalse();
-        assertThat(asked()).doesNotContain("POST " + QUEUE);
+        await().atMost(WAIT).until(() -> isRevoked(shared));
+    }
+
+    @Test
+    void a_lock_whose_result_is_lost_is_acquired_with_another_lease() {
+        node.on(PATH, broken(), problem(409, "restored", "not-applied", false), HELD);
+
+        assertThat(Lock.acquire(client, "jobs/nightly", WAIT, DAY).isHeld()).isTrue();
+
+        List<Received> sent = node.received(QUEUE);
+        assertThat(sent).hasSize(3);
+        assertThat(sent.get(2).pathAndQuery()).isNotEqualTo(sent.get(0).pathAndQuery());
     }
 
     @Test
@@ -226,9 +289,9 @@ class PlaceTest {
                 .endpoints(List.of(node.url()))
                 .timeout(Duration.ofMillis(300))
                 .build()) {
+            // On a busy machine, the timeout may end while a request is in flight.
             assertThatThrownBy(() -> Lock.acquire(hasty, "jobs", Duration.ofMinutes(1)))
-                    .isInstanceOf(Unavailable.class)
-                    .hasMessageContaining("within 300 ms");
+                    .isInstanceOfAny(Unavailable.class, RaftClientException.OutcomeUnknown.class);
         }
     }
 

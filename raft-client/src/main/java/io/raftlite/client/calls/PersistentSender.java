@@ -4,6 +4,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.Set;
@@ -21,13 +22,8 @@ final class PersistentSender implements BoundedSendQueue.Sender {
     /** A cluster that responds serves other writes, which this number must not hold up for long. */
     private static final int MAX_REFUSALS = 50;
 
-    /** After these, no attempt can return the result. */
-    private static final Set<String> FINAL = Set.of(
-            ErrorCodes.SESSION_EXPIRED,
-            ErrorCodes.ALREADY_SEEN,
-            ErrorCodes.CLUSTER_REPLACED,
-            ErrorCodes.RESTORED,
-            ErrorCodes.LEASE_EXPIRED);
+    /** After these, the write has no effect any more. */
+    private static final Set<String> VOID = Set.of(ErrorCodes.CLUSTER_REPLACED, ErrorCodes.LEASE_EXPIRED);
 
     private final LeaderCaller leader;
     private final Predicate<RaftClientException> keepsTrying;
@@ -58,7 +54,7 @@ final class PersistentSender implements BoundedSendQueue.Sender {
             refusals += isUnknown || reason instanceof RaftClientException.Unavailable ? 0 : 1;
             if (first == null) {
                 result.completeExceptionally(reason);
-            } else if (FINAL.contains(reason.code())
+            } else if (ClientCodes.LOST_RESULT.contains(reason.code()) || VOID.contains(reason.code())
                     || refusals > MAX_REFUSALS
                     || leader.caller().isClosed()
                     || !keepsTrying.test(first)) {

@@ -60,7 +60,7 @@ final class Acquisition {
         this.timeout = (this.atMost.isZero() ? client.timeout() : this.atMost).plus(GRACE);
     }
 
-    /** Runs an attempt with the time that it may wait for holders, and repeats it if its lease expires meanwhile. */
+    /** Runs an attempt with the time that it may wait for holders, and repeats it with another lease if its lease or its result is lost. */
     <T> T run(Function<Duration, T> attempt) {
         for (Duration left = atMost; ; left = Duration.ofNanos(waitNanos())) {
             try {
@@ -68,6 +68,10 @@ final class Acquisition {
             } catch (Refused refusal) {
                 if (!refusal.code().equals(ErrorCodes.LEASE_EXPIRED) || left.isZero()) {
                     throw refusal;
+                }
+            } catch (Unavailable unknown) {
+                if (!ClientCodes.LOST_RESULT.contains(unknown.code()) || left.isZero()) {
+                    throw unknown;
                 }
             }
         }

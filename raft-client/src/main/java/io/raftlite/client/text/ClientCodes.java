@@ -1,6 +1,9 @@
 package io.raftlite.client.text;
 
-/** The codes of the errors that the client itself reports. {@link io.raftlite.protocol.ErrorCodes} has those of the nodes. */
+import io.raftlite.protocol.ErrorCodes;
+import java.util.Set;
+
+/** The codes of the errors that the client itself reports. {@link ErrorCodes} has those of the nodes. */
 public final class ClientCodes {
     public static final String UNREACHABLE = "unreachable";
     public static final String NO_NODE = "no-node";
@@ -19,6 +22,10 @@ public final class ClientCodes {
     public static final String NOT_CAUGHT_UP = "not-caught-up";
     public static final String RESTART_NEEDED = "restart-needed";
     public static final String OPEN_FAILED = "open-failed";
+
+    /** With these codes of a node, an unknown outcome stays unknown: no retry returns the result. */
+    public static final Set<String> LOST_RESULT =
+            Set.of(ErrorCodes.SESSION_EXPIRED, ErrorCodes.ALREADY_SEEN, ErrorCodes.RESTORED);
 
     private ClientCodes() {}
 }

@@ -15,6 +15,7 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The recipes while no response arrives for longer than the client's timeout. No TTL ends within a test. */
 @Tag("long")
@@ -53,10 +55,39 @@ class UnknownOutcomeTest {
         node.close();
     }
 
-    @Test
-    void a_patient_caller_gets_its_one_place_and_the_place_of_another_is_removed() {
+    /** The first acquisitions of a client use idempotency keys. */
+    private void openSession() {
         IntStream.range(0, 10)
                 .forEach(i -> Lock.acquire(client, "warm-up", WAIT, DAY).close());
+    }
+
+    @Test
+    void a_restore_that_hides_a_place_leaves_the_other_locks_held(@TempDir Path directory) throws IOException {
+        openSession();
+        Path backup = directory.resolve("backup.raft");
+        direct.admin().backup(backup);
+        Lock other = Lock.acquire(client, "other", WAIT, DAY);
+        proxy.pauseAfter("jobs/");
+        Lease lease = client.sharedLease(DAY);
+        Place place = client.takePlace("jobs", "a", lease, DAY);
+        await().atMost(WAIT).until(() -> direct.holder("jobs").join().isPresent());
+
+        direct.admin().forced().restore(backup);
+        proxy.redirect(url);
+        proxy.resume();
+
+        assertThat(place.first()).failsWithin(WAIT).withThrowableThat().withMessageContaining("restore");
+        lease.close();
+        assertThat(other.transaction().set("work", "done").submit().join().isDone())
+                .isTrue();
+        assertThat(other.isHeld()).isTrue();
+        other.close();
+        await().atMost(WAIT).until(() -> direct.holder("jobs").join().isEmpty());
+    }
+
+    @Test
+    void a_patient_caller_gets_its_one_place_and_the_place_of_another_is_removed() {
+        openSession();
         Lease lease = client.lease(DAY);
         lease.opened().join();
 
@@ -77,8 +108,7 @@ class UnknownOutcomeTest {
 
     @Test
     void a_place_that_is_closed_after_its_client_is_removed_although_its_token_had_not_arrived() {
-        IntStream.range(0, 10)
-                .forEach(i -> Lock.acquire(client, "warm-up", WAIT, DAY).close());
+        openSession();
         Lease lease = client.lease(DAY);
         lease.opened().join();
         proxy.pauseAfter("jobs/");
