@@ -43,38 +43,52 @@ final class PersistentSender implements BoundedSendQueue.Sender {
     }
 
     private void attempt(ClientRequest request, Deadline deadline, CompletableFuture<NodeResponse> result) {
-        var unused = sendOnce(request, deadline).whenComplete((response, failure) -> {
+        CompletableFuture<NodeResponse> sent = leader.send(request, deadline);
+        var unused = sent.whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(response);
                 return;
             }
             RaftClientException reason = ClientFutures.toClientException(failure);
-            boolean isUnknown = reason instanceof RaftClientException.OutcomeUnknown;
+            count(reason);
             RaftClientException first = unknown;
-            refusals += isUnknown || reason instanceof RaftClientException.Unavailable ? 0 : 1;
             if (first == null) {
                 result.completeExceptionally(reason);
-            } else if (ClientCodes.LOST_RESULT.contains(reason.code()) || VOID.contains(reason.code())
-                    || refusals > MAX_REFUSALS
-                    || leader.caller().isClosed()
-                    || !keepsTrying.test(first)) {
-                result.completeExceptionally(new RaftClientException.OutcomeUnknown(
-                        String.valueOf(first.getMessage()), reason.code(), first.hint()));
-            } else {
+            } else if (mayRetry(reason) && keepsTrying.test(first)) {
                 leader.caller().later(PAUSE.toNanos(), () -> attempt(request, leader.deadline(), result));
+            } else {
+                // A release after the client's close needs the result, so that is then fetched once more.
+                finish(leader.orAfterClose(sent, request), first, result);
             }
         });
     }
 
-    /** A release after the client's close needs the result, so an unknown result is then fetched once more. */
-    private CompletableFuture<NodeResponse> sendOnce(ClientRequest request, Deadline deadline) {
-        CompletableFuture<NodeResponse> sent = leader.send(request, deadline);
-        return sent.exceptionallyCompose(failure -> {
-            RaftClientException reason = ClientFutures.toClientException(failure);
-            if (unknown == null && reason instanceof RaftClientException.OutcomeUnknown) {
-                unknown = reason;
+    private void count(RaftClientException reason) {
+        if (reason instanceof RaftClientException.OutcomeUnknown) {
+            unknown = unknown == null ? reason : unknown;
+        } else if (!(reason instanceof RaftClientException.Unavailable)) {
+            refusals++;
+        }
+    }
+
+    private boolean mayRetry(RaftClientException reason) {
+        return !ClientCodes.LOST_RESULT.contains(reason.code())
+                && !VOID.contains(reason.code())
+                && refusals <= MAX_REFUSALS
+                && !leader.caller().isClosed();
+    }
+
+    private static void finish(
+            CompletableFuture<NodeResponse> last, RaftClientException first, CompletableFuture<NodeResponse> result) {
+        var unused = last.whenComplete((response, failure) -> {
+            if (failure == null) {
+                result.complete(response);
+            } else {
+                result.completeExceptionally(new RaftClientException.OutcomeUnknown(
+                        String.valueOf(first.getMessage()),
+                        ClientFutures.toClientException(failure).code(),
+                        first.hint()));
             }
-            return unknown == null ? sent : leader.orAfterClose(sent, request);
         });
     }
 }
