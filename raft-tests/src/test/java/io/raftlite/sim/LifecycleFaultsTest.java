@@ -29,8 +29,8 @@ class LifecycleFaultsTest {
     /** The last of these seeds is an everyday run. */
     private static final int SAMPLE = 3;
 
-    /** The number of seeds that reach every operation, fault and situation. */
-    private static final int ENOUGH = 540;
+    /** The number of seeds that reach every operation, fault and situation. Seed 676 is the first that restores a whole directory. */
+    private static final int ENOUGH = 680;
 
     private static final int REPORTED_EVENTS = 150;
 
