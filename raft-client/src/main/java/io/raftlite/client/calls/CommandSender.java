@@ -162,8 +162,8 @@ public final class CommandSender {
      */
     public CompletableFuture<NodeResponse> sendUntilKnown(
             ClientRequest frame, Predicate<RaftClientException> keepsTrying) {
-        return session.orElseThrow()
-                .send(new PersistentSender(leader, keepsTrying), frame)
+        SessionWriter writer = session.orElseThrow();
+        return writer.send(new PersistentSender(leader, writer::isBacklogged, keepsTrying), frame)
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
                         noteFallback(ClientFutures.toClientException(failure));

@@ -9,6 +9,7 @@ import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,19 +20,23 @@ import org.jspecify.annotations.Nullable;
 final class PersistentSender implements BoundedSendQueue.Sender {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** A cluster that responds serves other writes, which this number must not hold up for long. */
-    private static final int MAX_REFUSALS = 50;
+    /** A cluster that responds serves other writes. After so many refusals, attempts are rare, and end if this number holds those up. */
+    private static final int MANY_REFUSALS = 50;
+
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
     /** After these, the write has no effect any more. */
     private static final Set<String> VOID = Set.of(ErrorCodes.CLUSTER_REPLACED, ErrorCodes.LEASE_EXPIRED);
 
     private final LeaderCaller leader;
+    private final BooleanSupplier isBacklogged;
     private final Predicate<RaftClientException> keepsTrying;
     private @Nullable RaftClientException unknown;
     private int refusals;
 
-    PersistentSender(LeaderCaller leader, Predicate<RaftClientException> keepsTrying) {
+    PersistentSender(LeaderCaller leader, BooleanSupplier isBacklogged, Predicate<RaftClientException> keepsTrying) {
         this.leader = leader;
+        this.isBacklogged = isBacklogged;
         this.keepsTrying = keepsTrying;
     }
 
@@ -55,7 +60,8 @@ final class PersistentSender implements BoundedSendQueue.Sender {
             if (first == null) {
                 result.completeExceptionally(reason);
             } else if (mayRetry(reason) && keepsTrying.test(first)) {
-                leader.caller().later(PAUSE.toNanos(), () -> attempt(request, leader.deadline(), result));
+                Duration pause = refusals > MANY_REFUSALS ? LONG_PAUSE : PAUSE;
+                leader.caller().later(pause.toNanos(), () -> attempt(request, leader.deadline(), result));
             } else {
                 // A release after the client's close needs the result, so that is then fetched once more.
                 finish(leader.orAfterClose(sent, request), first, result);
@@ -74,7 +80,7 @@ final class PersistentSender implements BoundedSendQueue.Sender {
     private boolean mayRetry(RaftClientException reason) {
         return !ClientCodes.LOST_RESULT.contains(reason.code())
                 && !VOID.contains(reason.code())
-                && refusals <= MAX_REFUSALS
+                && !(refusals > MANY_REFUSALS && isBacklogged.getAsBoolean())
                 && !leader.caller().isClosed();
     }
 

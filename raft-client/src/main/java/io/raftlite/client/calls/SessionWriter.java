@@ -117,8 +117,9 @@ final class SessionWriter extends BoundedSendQueue {
         return expiries;
     }
 
+    /** Returns whether a new write would wait for earlier ones. */
     synchronized boolean isBacklogged() {
-        return session != null && !session.window.hasCapacity();
+        return session != null && (inFlight > session.inFlight || !session.window.hasCapacity());
     }
 
     /** Programs rely on the longer queue for transactions. */

@@ -512,6 +512,23 @@ class SessionWriterTest {
                 .containsExactly('0', '1', '2', '3', '1', '2', '3', '4');
     }
 
+    @Test
+    void a_write_of_an_expired_session_is_a_backlog_for_the_next() {
+        Held cluster = new Held();
+        SessionWriter writer = writer(cluster);
+        for (String command : List.of("0", "1", "2")) {
+            var unused = writer.send(ClientRequest.command(command));
+        }
+        cluster.response(1);
+        assertThat(writer.isBacklogged()).isFalse();
+
+        cluster.responses
+                .get(2)
+                .completeExceptionally(new RaftClientException.Refused("expired", "session-expired", ""));
+
+        assertThat(writer.isBacklogged()).isTrue();
+    }
+
     private static SessionWriter writer(Held cluster) {
         return writer(cluster, Duration.ZERO);
     }

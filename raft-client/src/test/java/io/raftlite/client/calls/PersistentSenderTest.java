@@ -1,0 +1,51 @@
+package io.raftlite.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.client.FakeNode;
+import io.raftlite.client.RaftClientException.OutcomeUnknown;
+import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.ApiRoute;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+class PersistentSenderTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+
+    private final FakeNode node = new FakeNode();
+
+    /** Sends a write whose first response is lost, and which is then refused more than fifty times. */
+    private CompletableFuture<NodeResponse> send(LeaderCaller leader, String name, boolean isBacklogged) {
+        FakeNode.Response[] responses = new FakeNode.Response[55];
+        Arrays.fill(responses, FakeNode.problem(403, "forbidden", "not-applied", false));
+        responses[0] = FakeNode.broken();
+        responses[responses.length - 1] = new FakeNode.Response(200, "{\"held\":true,\"token\":41}");
+        node.on("/api/v1/locks/" + name, responses);
+        return new PersistentSender(leader, () -> isBacklogged, unknown -> true)
+                .send(ClientRequest.post(ApiRoute.LOCK, name, "").keyed(name), leader.deadline());
+    }
+
+    @Test
+    void many_refusals_end_the_search_for_a_result_only_if_other_writes_wait() throws Exception {
+        Endpoints endpoints = new Endpoints(List.of(node.url()));
+        try (node;
+                HttpCaller caller = new HttpCaller(WAIT, endpoints, FakeNode.noSecurity())) {
+            LeaderCaller leader = new LeaderCaller(new BatchCaller(caller), endpoints, WAIT, WAIT, WAIT);
+
+            CompletableFuture<NodeResponse> alone = send(leader, "alone", /* isBacklogged= */ false);
+            CompletableFuture<NodeResponse> blocking = send(leader, "blocking", /* isBacklogged= */ true);
+
+            assertThat(alone).succeedsWithin(WAIT);
+            assertThat(blocking).failsWithin(WAIT).withThrowableThat().withCauseInstanceOf(OutcomeUnknown.class);
+        }
+    }
+}
