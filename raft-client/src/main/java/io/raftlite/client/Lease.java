@@ -149,7 +149,7 @@ public final class Lease implements AutoCloseable {
      * Ends the lease, and removes its keys. Waits until the cluster has done so, for the client's timeout at most; if
      * the cluster cannot be reached, the client keeps trying. Close a lost lease too: after an outage, the cluster may still have it.
      * That also works once the client is closed, within two seconds. A {@linkplain RaftClient#sharedLease shared
-     * lease} stays open for its other users, with all keys. Once it is lost, its last user ends it.
+     * lease} stays open for its other users, with all keys. Once it is lost, or may have a {@linkplain Place#first place with an unknown token}, its last user ends it.
      */
     @Override
     public void close() {
@@ -185,9 +185,19 @@ public final class Lease implements AutoCloseable {
         return state.isOver(System.nanoTime());
     }
 
-    /** Gives the lease no further users, so that the last of the present ones ends it. */
+    /** Gives the lease no further users, so that it ends after the present ones. */
     void stopSharing() {
         leases.stopSharing(state);
+    }
+
+    /** Records that a place with an unknown token may be in a queue. A shared lease then gets no further users, and the last one revokes it. */
+    void markBlocking(String queue) {
+        leases.markBlocking(state, queue);
+    }
+
+    /** Returns whether the lease is shared, and {@linkplain #markBlocking may block} a queue. */
+    boolean isBlocking(String queue) {
+        return leases.isBlocking(state, queue);
     }
 
     /** Renews the lease at once, to find out whether the cluster still has it. */

@@ -381,7 +381,7 @@ final class LeaseRenewer {
     }
 
     /**
-     * Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL. A lost one is revoked too,
+     * Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL or may block a lock. A lost one is revoked too,
      * because the cluster does not count the time of an outage. Nobody waits for a lost or shared one, unless the client is closed.
      */
     CompletableFuture<?> release(LeaseState lease, Lease user) {
@@ -390,8 +390,10 @@ final class LeaseRenewer {
             lease.users.remove(user);
             lease.holders--;
             lease.usedUntil(System.nanoTime());
-            isAwaited = !lease.isShared() && all.containsKey(lease.id());
-            if (lease.holders > 0 || (lease.equals(shared.get(lease.ttl())) && !isClientClosed())) {
+            boolean isLost = !all.containsKey(lease.id());
+            isAwaited = !lease.isShared() && !isLost;
+            if (lease.holders > 0
+                    || (lease.isShared() && !isLost && lease.blockedQueues.isEmpty() && !isClientClosed())) {
                 return CompletableFuture.completedFuture(null);
             }
             all.remove(lease.id());
@@ -410,14 +412,26 @@ final class LeaseRenewer {
         return lease.opened().thenCompose(open -> cluster.caller().delayClose(requests.end(lease)));
     }
 
-    void stopSharing(LeaseState lease) {
+    synchronized void stopSharing(LeaseState lease) {
+        shared.remove(lease.ttl(), lease);
+    }
+
+    void markBlocking(LeaseState lease, String queue) {
         synchronized (this) {
-            if (!shared.remove(lease.ttl(), lease) || lease.holders > 0) {
+            if (!lease.isShared()) {
                 return;
             }
-            all.remove(lease.id());
+            lease.blockedQueues.add(queue);
+            stopSharing(lease);
+            if (lease.holders == 0) {
+                all.remove(lease.id());
+            }
         }
         var unused = revokeIfReleased(lease);
+    }
+
+    synchronized boolean isBlocking(LeaseState lease, String queue) {
+        return lease.blockedQueues.contains(queue);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -37,6 +38,9 @@ final class LeaseState {
     final Set<Lease> users = new LinkedHashSet<>();
     boolean isRenewing;
     boolean isRevoked;
+
+    /** The lock queues in which it may have a place with an unknown token. Only its end removes such a place. */
+    final Set<String> blockedQueues = new HashSet<>();
 
     /** The users that have not closed it. One that has lost it may still work under it. */
     int holders;

@@ -97,6 +97,10 @@ public final class Place implements AutoCloseable {
      * <p>The future fails with {@link Unavailable} and the code {@code lock-held} if the time to wait is over, and with
      * {@link Refused} and the code {@code lease-expired} if the lease is lost. If the lease could not be opened, it fails
      * for the same reason. The place is then released.
+     *
+     * <p>A restore, an expired session or lasting refusals can hide whether the place was taken. The future then fails with {@link Unavailable} and the
+     * cluster's code, such as {@code restored}. Only the end of its lease removes such a place, so close that. If the lease is shared,
+     * its other waiters in this queue fail with {@code lease-expired}.
      */
     public CompletableFuture<Long> first() {
         awaited.complete(null);
@@ -193,7 +197,7 @@ public final class Place implements AutoCloseable {
         boolean isHeld = rank == Rank.FIRST;
         if (isHeld && lease.isAlive()) {
             first.complete(known);
-        } else if (isHeld) {
+        } else if (isHeld || requests.mayWaitForItself()) {
             lost();
         } else if (rank == Rank.WAITING && deadline.isOver()) {
             leave(new Unavailable(
@@ -262,7 +266,6 @@ public final class Place implements AutoCloseable {
      * Leaves the queue, which releases the lock if this place holds it. Waits until the cluster has done so, for the client's
      * timeout at most; if it cannot be reached or refuses, the client keeps trying. It also works once the client is closed, within
      * two seconds. If the lease is lost, it does not wait.
-     * If it has failed with {@code restored}, {@code already-seen} or {@code session-expired}, its token is unknown: close its lease too.
      */
     @Override
     public void close() {

@@ -122,6 +122,11 @@ final class PlaceRequests {
         return isResultLost;
     }
 
+    /** Returns whether this place may wait behind one whose result is lost, and whose lease it keeps alive. */
+    boolean mayWaitForItself() {
+        return lease.isBlocking(queue);
+    }
+
     boolean usesSession() {
         return inSession != null;
     }
@@ -151,7 +156,7 @@ final class PlaceRequests {
             // The session has retried as long as that could help. Other locks keep the lease, but no new one extends
             // it.
             isResultLost = true;
-            lease.stopSharing();
+            lease.markBlocking(queue);
             if (!lease.isOver() && !cluster.caller().isClosed() && !isAbsent(reason)) {
                 logger.warn(
                         "a place may block its lock until the other users of its lease are closed name={} reason={}",

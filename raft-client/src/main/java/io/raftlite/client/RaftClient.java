@@ -397,8 +397,8 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /**
-     * Returns a handle to the lease with this time to live that all callers of this method share. Its keys stay when it is
-     * closed, so remove them first.
+     * Returns a handle to the lease with this time to live that all callers of this method share. Its keys usually stay when it is
+     * {@linkplain Lease#close closed}, so remove them first.
      */
     public Lease sharedLease(Duration ttl) {
         return coordination().leases().open(ttl, true);

@@ -204,6 +204,35 @@ class PlaceTest {
     }
 
     @Test
+    void a_waiter_does_not_keep_a_lost_place_before_it_alive() {
+        node.on(PATH, place(false, 1)).on(PATH + "/reports", place(false, 1));
+        node.after(Duration.ofMillis(10)).on(QUEUE + "/41", place(false, 1));
+        Place waiter = client.takePlace("jobs/nightly", "", client.sharedLease(DAY), DAY);
+        Place elsewhere = client.takePlace("reports", "", client.sharedLease(DAY), DAY);
+        waiter.taken().join();
+        node.on(PATH, broken(), problem(409, "restored", "not-applied", false));
+
+        client.takePlace("jobs/nightly", "", client.sharedLease(DAY), DAY);
+
+        assertThat(waiter.first()).failsWithin(WAIT).withThrowableThat().withCauseInstanceOf(Refused.class);
+        node.on(PATH + "/reports", place(false, 1), HELD);
+        assertThat(elsewhere.first()).succeedsWithin(WAIT);
+    }
+
+    @Test
+    void a_failed_release_does_not_revoke_a_shared_lease() {
+        Lease shared = client.sharedLease(DAY);
+        node.on(PATH, HELD, problem(403, "forbidden", "not-applied", false), GIVEN_BACK);
+        Place place = client.takePlace("jobs/nightly", "", shared, DAY);
+        place.first().join();
+
+        shared.close();
+        place.close();
+
+        assertThat(isRevoked(shared)).isFalse();
+    }
+
+    @Test
     void a_lock_whose_result_is_lost_is_acquired_with_another_lease() {
         node.on(PATH, broken(), problem(409, "restored", "not-applied", false), HELD);
 

@@ -58,7 +58,8 @@ public final class Lock implements AutoCloseable {
      *     cluster; with zero, a second after the client's timeout
      * @throws Unavailable with the code {@code lock-held} if another one still holds it after that time, or this thread
      *     does, and with the code {@code interrupted} if this thread is interrupted. Other codes mean that the cluster
-     *     could not be reached. The lock is then not held; the client leaves the queue, if need be in the background.
+     *     could not be reached, or {@linkplain Place#first has lost the result}. The lock is then not held; the client leaves the queue, if need be in the
+     *     background or with the end of its lease.
      * @throws io.raftlite.client.RaftClientException.Refused if the cluster is still full or overloaded after that time
      */
     public static Lock acquire(RaftClient client, String name, Duration atMost) {
@@ -160,7 +161,7 @@ public final class Lock implements AutoCloseable {
     @Override
     public void close() {
         forget.run();
-        // The shared lease stays in the cluster. It is closed first, or the release could be taken for a loss.
+        // The shared lease is closed first, or the release could be taken for a loss.
         lease.close();
         place.close();
     }
