@@ -19,7 +19,7 @@ import java.time.Duration;
  * }</pre>
  *
  * <p>A process that is paused for longer than 15 seconds loses the lock. What a writer changes needs its token then, as
- * with every {@link Lock}.
+ * with every {@link Lock}. Every writer must use {@link #write}: {@link Lock#acquire} with the same name does not wait for readers.
  *
  * <p>A thread that would wait for itself is refused at once: if it reads and asks to write, if it writes and asks for either,
  * and if it reads and asks to read again behind a waiting writer.
