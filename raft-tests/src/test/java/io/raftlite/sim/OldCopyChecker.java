@@ -142,9 +142,13 @@ final class OldCopyChecker {
                 && copy.status.commitIndex() >= group.committedIndex;
     }
 
-    /** A quiescent leader calls nobody, so a contact begins only while the leader is awake and connected. */
+    /**
+     * A quiescent leader calls nobody, so a contact begins only while the leader is awake and connected. A copy without a log id has applied
+     * no command, and cannot tell which log a bar is of.
+     */
     private boolean calls(GroupCopy witness, GroupCopy copy) {
         return witness.status.isLeader()
+                && copy.logId != 0
                 && (copy.isInFork || (copy.isOld && copy.isBarred))
                 && run.reachability().connectedNanos(copy.host, witness.host)
                         > run.settings().electionTimeout().toNanos()
