@@ -312,15 +312,15 @@ class PlaceTest {
     /** If the failure were reported as a lost lease, a lock would open new leases forever. */
     @Test
     void a_cluster_that_opens_no_lease_is_the_reason_that_is_reported() {
-        node.on("/api/v1/leases", problem(503, "no-leader", "not-applied", true));
+        node.after(Duration.ofSeconds(1)).on("/api/v1/leases", problem(503, "no-leader", "not-applied", true));
 
         try (RaftClient hasty = RaftClient.builder()
                 .endpoints(List.of(node.url()))
-                .timeout(Duration.ofMillis(300))
+                .timeout(Duration.ofSeconds(2))
                 .build()) {
-            // On a busy machine, the timeout may end while a request is in flight.
             assertThatThrownBy(() -> Lock.acquire(hasty, "jobs", Duration.ofMinutes(1)))
-                    .isInstanceOfAny(Unavailable.class, RaftClientException.OutcomeUnknown.class);
+                    .isInstanceOf(Unavailable.class)
+                    .hasMessageContaining("within 2 s");
         }
     }
 
