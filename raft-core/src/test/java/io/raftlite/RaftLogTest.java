@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
@@ -193,6 +194,50 @@ class RaftLogTest {
                         .isEqualTo(model.subList(model.size() - cached, model.size()));
             }
         }
+    }
+
+    /** The model is a log that releases nothing. */
+    @RepeatedTest(10)
+    void released_entries_leave_memory_but_stay_recent(RepetitionInfo repetition) {
+        long seed = repetition.getCurrentRepetition();
+        Random random = new Random(seed);
+        RaftLog model = new RaftLog(RecoveredState.fresh(Configuration.EMPTY), 1 << 20, 1 << 20);
+        RaftLog log = model.copy();
+        int released = 0;
+        for (int step = 0; step < 1_000; step++) {
+            List.of(model, log).forEach(randomStep(random, model));
+            log = log.copy();
+            log.release(log.lastIndex());
+
+            assertThat(List.of(log.firstRecent(), log.excessIndex()))
+                    .as("seed %d step %d", seed, step)
+                    .containsExactly(model.firstCached(), model.excessIndex());
+            if (log.firstCached() <= log.lastIndex()) {
+                assertThat(log.entries(log.firstCached(), log.lastIndex(), RaftLog.APPLIED_BYTES))
+                        .as("seed %d step %d", seed, step)
+                        .isEqualTo(model.entries(log.firstCached(), log.lastIndex(), Long.MAX_VALUE));
+            }
+            released += log.firstCached() > log.firstRecent() ? 1 : 0;
+        }
+        assertThat(released).as("seed %d", seed).isPositive();
+    }
+
+    private static Consumer<RaftLog> randomStep(Random random, RaftLog like) {
+        long last = like.lastIndex();
+        long index = Math.max(like.base().index() + 1, last - random.nextInt(30));
+        int choice = index > last ? -1 : random.nextInt(200);
+        Entry next = Entry.of(
+                new EntryId(last + 1, 1), 0, Entry.Type.COMMAND, TestServer.bytes("x".repeat(random.nextInt(40_000))));
+        return switch (choice) {
+            case 0, 1, 2 -> log -> log.truncateFrom(index);
+            case 3 -> log -> log.compactTo(index);
+            case 4 -> log -> log.resetTo(new SnapshotMeta(next.id(), 0, 0, Configuration.EMPTY));
+            default ->
+                log -> {
+                    log.append(next);
+                    log.evict(last);
+                };
+        };
     }
 
     private static RaftLog log(long cacheBytes, long... terms) {

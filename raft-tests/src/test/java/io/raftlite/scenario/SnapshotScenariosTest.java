@@ -67,6 +67,32 @@ class SnapshotScenariosTest {
     }
 
     @Test
+    void a_new_leader_serves_a_brief_laggard_from_entries_that_have_left_its_memory() {
+        Simulation cluster = Simulation.of(3)
+                .seed(1)
+                .machine(Registers::new)
+                .config(config -> config.snapshotBytes(100_000).logCacheBytes(1 << 20))
+                .start();
+        SimServer first = elect(cluster, "A");
+        SimServer laggard = cluster.server("B");
+        SimServer next = cluster.server("C");
+        write(cluster, "set x 0");
+        laggard.crash();
+        for (int i = 1; i <= 18; i++) {
+            write(cluster, "set x " + "0".repeat(50_000) + i);
+        }
+        assertThat(next.status().snapshot().index())
+                .isGreaterThan(laggard.storage().last().index());
+
+        first.crash();
+        laggard.start();
+        awaitEqual(cluster, laggard);
+
+        assertThat(((Registers) laggard.machine()).value("x")).isEqualTo(18);
+        assertThat(laggard.storage().cut().index()).isZero();
+    }
+
+    @Test
     void a_laggard_is_given_a_snapshot_of_what_the_log_no_longer_has() {
         Simulation cluster = withLaggard(1);
         SimServer laggard = cluster.server("B");
