@@ -3,11 +3,14 @@ package io.raftlite.node.cli;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.host.ShutdownHook;
+import io.raftlite.node.memory.Shortage;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,10 +24,16 @@ import picocli.CommandLine;
  * 143. After Ctrl+C it stays 130, so that a script around the node stops too.
  */
 final class ProcessShutdown {
-    private static final byte[] OUT_OF_MEMORY_MESSAGE =
-            ("raft-node: the heap is used up, so the node stops; nothing that was"
-                            + " acknowledged is lost. Start it with a larger heap: java -Xmx2g -jar raft-node.jar ...\n")
-                    .getBytes(StandardCharsets.US_ASCII);
+    /** Encoded in advance, because no memory may be left for that. */
+    private static final Map<Shortage, byte[]> LAST_LINES = new EnumMap<>(Shortage.class);
+
+    static {
+        for (Shortage shortage : Shortage.values()) {
+            String line = "raft-node: " + shortage.problem() + ", so the node stops; nothing that was"
+                    + " acknowledged is lost. Start it with " + shortage.remedy() + "\n";
+            LAST_LINES.put(shortage, line.getBytes(StandardCharsets.US_ASCII));
+        }
+    }
 
     /** Starts a node, with or without groups. */
     interface Start<N> {
@@ -55,7 +64,7 @@ final class ProcessShutdown {
             var unused = stopped.apply(node).whenComplete((done, failure) -> haltIfOutOfMemory(failure));
             return node;
         } catch (OutOfMemoryError tooLittle) {
-            haltOutOfMemory();
+            haltOutOfMemory(tooLittle);
             throw tooLittle;
         }
     }
@@ -80,15 +89,15 @@ final class ProcessShutdown {
 
     private static void haltIfOutOfMemory(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof OutOfMemoryError) {
-                haltOutOfMemory();
+            if (cause instanceof OutOfMemoryError error) {
+                haltOutOfMemory(error);
             }
         }
     }
 
-    private static void haltOutOfMemory() {
+    private static void haltOutOfMemory(OutOfMemoryError error) {
         try (FileOutputStream out = new FileOutputStream(FileDescriptor.err)) {
-            out.write(OUT_OF_MEMORY_MESSAGE);
+            out.write(LAST_LINES.get(Shortage.of(error)));
         } catch (IOException | OutOfMemoryError ignored) {
             // There is no way to report it.
         } finally {
