@@ -28,6 +28,13 @@ final class StalledClients implements AutoCloseable {
                 .write(new byte[100_000]);
     }
 
+    /** Sends the header of a TLS record, and one of its 512 bytes. */
+    void beginTlsRecord(int port) throws IOException {
+        Socket socket = new Socket("localhost", port);
+        sockets.add(socket);
+        socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
+    }
+
     /** Opens a stream, and sends many batches with one command each. */
     void batches(int port, String group, String command) throws IOException {
         Socket stream = send(port, "GET /api/v1/batches", "Connection: upgrade\r\nUpgrade: raft-lite-batches\r\n");

@@ -66,6 +66,14 @@ class PeerCallsTest {
     }
 
     @Test
+    void a_result_of_several_writes_arrives_whole() {
+        String large = "0123456789".repeat(30_000);
+        called.serve((from, call, memory) -> CompletableFuture.completedFuture(bytes(large)), results);
+
+        assertThat(text(calls.call(called.id(), bytes("hello")).join())).isEqualTo(large);
+    }
+
+    @Test
     void a_call_is_refused_before_it_is_taken_if_its_bytes_make_no_sense() {
         called.serve(
                 (from, call, memory) -> {

@@ -49,7 +49,7 @@ public final class AtomicFile {
     public static void replace(Path file, Path temporary, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         ContentWriter writer =
-                (empty, unused) -> Channels.newOutputStream(empty).write(bytes);
+                (empty, unused) -> DirectMemory.write(Channels.newOutputStream(empty), bytes, 0, bytes.length);
         writeAndRename(temporary, file.toAbsolutePath(), writer, true);
     }
 

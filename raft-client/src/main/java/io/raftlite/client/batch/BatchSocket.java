@@ -1,6 +1,7 @@
 package io.raftlite.client.batch;
 
 import io.raftlite.client.http.HttpCaller;
+import io.raftlite.common.DirectMemory;
 import io.raftlite.common.HttpUpgrade;
 import io.raftlite.protocol.StreamFrames;
 import java.io.BufferedInputStream;
@@ -81,7 +82,7 @@ final class BatchSocket {
     /** Writes the added requests. A failure closes the connection, so the reading thread reports it. */
     void write() {
         try {
-            socket.getOutputStream().write(out.array(), 0, out.position());
+            DirectMemory.write(socket.getOutputStream(), out.array(), 0, out.position());
         } catch (IOException broken) {
             cancel();
         }

@@ -2,12 +2,12 @@ package io.raftlite.node.backup;
 
 import io.raftlite.RaftException;
 import io.raftlite.common.AtomicFile;
+import io.raftlite.common.DirectMemory;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Snapshot;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -21,7 +21,6 @@ import java.util.function.Function;
 
 /** Writes the state of a cluster to a file, and restores it from one; blocks the calling thread. */
 public final class Backups {
-    private static final int BUFFER_BYTES = 64 << 10;
 
     /** What a backup needs of its node. */
     public interface Source {
@@ -59,7 +58,7 @@ public final class Backups {
         try {
             AtomicFile.write(file, (channel, part) -> {
                 try (DiskReservation space = node.reserve(part)) {
-                    OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+                    OutputStream out = DirectMemory.buffered(Channels.newOutputStream(channel));
                     space.write(reserved -> index.set(writeTo(reserved)), out);
                     out.flush();
                 }

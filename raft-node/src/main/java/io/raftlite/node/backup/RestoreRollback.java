@@ -1,11 +1,10 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.common.DirectMemory;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RestoreRollback implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RestoreRollback.class);
-    private static final int BUFFER_BYTES = 64 << 10;
 
     private final StateMachine machine;
     private @Nullable Path file;
@@ -41,7 +39,7 @@ final class RestoreRollback implements AutoCloseable {
             Path file = DataDirectory.createUpload(directory);
             rollback.file = file;
             Snapshot state = RestorableMachine.captured(machine);
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES)) {
+            try (OutputStream out = DirectMemory.buffered(Files.newOutputStream(file))) {
                 state.writeTo(out);
             } finally {
                 state.release();
@@ -67,7 +65,7 @@ final class RestoreRollback implements AutoCloseable {
             throw new IllegalStateException("the state machine cannot read the backup, and there is no copy of its old"
                     + " state: the log says why. Fix that, and restart the node");
         }
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+        try (InputStream in = DirectMemory.buffered(Files.newInputStream(file))) {
             machine.restore(last, in);
         } catch (IOException failure) {
             throw new UncheckedIOException("the state machine cannot read what it wrote itself", failure);

@@ -1,5 +1,6 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.common.DirectMemory;
 import io.raftlite.node.storage.DataDirectory;
 import java.io.EOFException;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class RestoreSpool {
 
     private void write(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
-            sizeBytes += file.write(bytes, sizeBytes);
+            sizeBytes += DirectMemory.transferPart(bytes, part -> file.write(part, sizeBytes));
         }
     }
 
@@ -91,7 +92,7 @@ final class RestoreSpool {
     private ByteBuffer read(long position, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
-            if (file.read(bytes, position + bytes.position()) < 0) {
+            if (DirectMemory.transferPart(bytes, part -> file.read(part, position + bytes.position())) < 0) {
                 throw new EOFException("it ends too early");
             }
         }

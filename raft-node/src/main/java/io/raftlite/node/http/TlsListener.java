@@ -55,7 +55,7 @@ final class TlsListener implements ChannelListener<StreamConnection> {
             HttpOpenListener encrypted,
             HttpOpenListener plain) {
         this.tls = tls;
-        this.ssl = new UndertowXnioSsl(xnio, OptionMap.EMPTY, tls.context(), handshakes);
+        this.ssl = new UndertowXnioSsl(xnio, OptionMap.EMPTY, ConnectionBuffers.forTls(), tls.context(), handshakes);
         this.buffers = buffers;
         this.encrypted = encrypted;
         this.plain = plain;

@@ -3,6 +3,7 @@ package io.raftlite.node.state;
 import io.raftlite.EntryId;
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
+import io.raftlite.common.DirectMemory;
 import io.raftlite.common.SerialExecutor;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
@@ -16,7 +17,6 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.version.SnapshotHead;
 import io.raftlite.version.UnknownVersionException;
 import io.raftlite.version.VersionEntry;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -302,8 +302,8 @@ public final class NodeDatabase {
             state.commitIndex();
             Snapshot content = capture.get();
             return () -> {
-                try (OutputStream out = new BufferedOutputStream(
-                        Files.newOutputStream(copy.resolve(StateDirectory.STREAM)), Archive.BLOCK_BYTES)) {
+                try (OutputStream out =
+                        DirectMemory.buffered(Files.newOutputStream(copy.resolve(StateDirectory.STREAM)))) {
                     space.write(content, out);
                     return true;
                 } finally {

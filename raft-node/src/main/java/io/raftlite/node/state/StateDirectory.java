@@ -1,9 +1,9 @@
 package io.raftlite.node.state;
 
+import io.raftlite.common.DirectMemory;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.FileTree;
 import io.raftlite.replica.DatabaseStore;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -135,8 +135,7 @@ public final class StateDirectory implements DatabaseStore {
         try {
             if (Files.exists(received.resolve(STREAM))) {
                 InputStream stream = Files.newInputStream(received.resolve(STREAM));
-                return Optional.of(new StagedDatabase(
-                        temporary(), new BufferedInputStream(stream, Archive.BLOCK_BYTES), received));
+                return Optional.of(new StagedDatabase(temporary(), DirectMemory.buffered(stream), received));
             }
             return Files.exists(received.resolve(DATABASE))
                     ? Optional.of(new StagedDatabase(received, null, received))

@@ -1,11 +1,14 @@
 package io.raftlite.http.socket;
 
+import io.raftlite.common.DirectMemory;
 import io.raftlite.http.admission.AdmissionCheck;
 import io.raftlite.http.codec.JsonEncoder;
 import io.raftlite.http.codec.MalformedException;
 import io.raftlite.http.codec.ProblemJson;
 import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
+import io.undertow.io.DefaultIoCallback;
+import io.undertow.io.Sender;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.SSLSessionInfo;
 import io.undertow.util.HeaderValues;
@@ -93,6 +96,20 @@ public final class Responder {
     public static void send(HttpServerExchange exchange, int status, String contentType, ByteBuffer body) {
         exchange.setStatusCode(status);
         exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, contentType);
-        exchange.getResponseSender().send(body);
+        exchange.setResponseContentLength(body.remaining());
+        sendInParts(exchange.getResponseSender(), body);
+    }
+
+    private static void sendInParts(Sender sender, ByteBuffer rest) {
+        if (rest.remaining() <= DirectMemory.PART_BYTES) {
+            sender.send(rest);
+            return;
+        }
+        sender.send(rest.slice(rest.position(), DirectMemory.PART_BYTES), new DefaultIoCallback() {
+            @Override
+            public void onComplete(HttpServerExchange exchange, Sender next) {
+                sendInParts(next, rest.position(rest.position() + DirectMemory.PART_BYTES));
+            }
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.common.DirectMemory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -126,7 +127,7 @@ final class DiskSpace {
         ByteBuffer bytes = ByteBuffer.allocate(TRIAL_BYTES);
         try {
             while (bytes.hasRemaining()) {
-                channel.write(bytes);
+                DirectMemory.transferPart(bytes, channel::write);
             }
             return true;
         } catch (IOException refused) {

@@ -19,6 +19,23 @@ class FileDiskTest {
     @TempDir
     Path directory;
 
+    @Test
+    void a_large_buffer_is_written_and_read_from_its_position() throws IOException {
+        ByteBuffer written = ByteBuffer.allocate(200_000);
+        while (written.hasRemaining()) {
+            written.putInt(written.position());
+        }
+        ByteBuffer read = ByteBuffer.allocate(200_004);
+
+        try (Disk.File file = new FileDisk(directory).create("segment")) {
+            file.write(10, written.position(3));
+            file.read(10, read.position(7));
+
+            assertThat(file.sizeBytes()).isEqualTo(200_007);
+        }
+        assertThat(read.position(7)).isEqualTo(written.position(3));
+    }
+
     /** The device is full, but the directory has space, as if another writer had just freed it. */
     @Test
     void a_write_that_finds_no_space_is_known_whatever_the_directory_has_by_then() throws IOException {
