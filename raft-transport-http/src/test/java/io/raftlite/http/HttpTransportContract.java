@@ -324,9 +324,10 @@ abstract class HttpTransportContract {
         Await.until("a refusal has come", () -> !a.peer().lastRefusal().isEmpty());
 
         assertThat(a.peer().lastRefusal())
-                .isEqualTo("the message is of cluster \"c2\", this node is of cluster \"c1\": start all nodes of one"
-                        + " cluster with the same --cluster name, the same --first-index and --restore, if any, and the same"
-                        + " members in --peers, all as URLs or all as ID=URL");
+                .isEqualTo(
+                        "the message is of cluster \"c2\", this node is of cluster \"c1\": start all nodes of one"
+                                + " cluster with the same --cluster name, the same --first-index and --restore, if any, and the same"
+                                + " members in --peers, all as URLs or all as ID=URL; to add a node to a running cluster, start it with --join instead of --peers");
         assertThat(a.peer().reachable()).isTrue();
         assertThat(b.received).isEmpty();
     }

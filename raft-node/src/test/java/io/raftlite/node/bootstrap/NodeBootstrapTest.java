@@ -14,6 +14,7 @@ import io.raftlite.SnapshotMeta;
 import io.raftlite.http.Security;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.Flags;
 import io.raftlite.node.config.GroupConfigs;
@@ -23,6 +24,7 @@ import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.ports.FreePorts;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts of a node with other flags than before. */
 class NodeBootstrapTest {
@@ -141,10 +144,80 @@ class NodeBootstrapTest {
 
         assertThatThrownBy(() -> KeyValueNode.start(config()))
                 .isInstanceOf(NodeException.class)
-                .hasMessageContaining("never had a leader; start it with the flags of its first start");
+                .hasMessageContaining("move " + config().data() + " aside")
+                .hasMessageEndingWith("else start it with the flags of its first start");
         assertThatThrownBy(() -> NodeBootstrap.check(config())).hasMessageContaining("never had a leader");
         flags.put("peers", B + "," + C);
         KeyValueNode.start(config()).close();
+    }
+
+    @Test
+    void a_founder_that_has_voted_for_another_is_not_told_to_start_afresh_alone() throws Exception {
+        flags.put("peers", B + "," + C);
+        KeyValueNode.start(config()).close();
+        StoredVote.write(config().data(), NodeId.of(B));
+        flags.put("peers", B + "," + D);
+
+        assertThatThrownBy(() -> KeyValueNode.start(config()))
+                .hasMessageContaining("the flags of its first start, because it has voted for " + B)
+                .hasMessageNotContaining("move " + config().data());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_empty_founder_that_is_to_join_another_cluster_names_its_directory(boolean votesForItself) throws Exception {
+        try (OneNode member = OneNode.start("raft")) {
+            foundThenJoin(member);
+            StoredVote.write(config().data(), votesForItself ? config().self() : NodeId.NONE);
+
+            assertThatThrownBy(() -> KeyValueNode.start(config()).close())
+                    .hasMessageContaining("move " + config().data() + " aside");
+            assertThatThrownBy(() -> NodeBootstrap.check(config())).hasMessageContaining("first started as a founder");
+        }
+    }
+
+    @Test
+    void a_founder_that_has_voted_for_another_stays_in_its_cluster() throws Exception {
+        try (OneNode member = OneNode.start("raft")) {
+            String cluster = foundThenJoin(member);
+            StoredVote.write(config().data(), NodeId.of(B));
+
+            assertStartsIn(cluster);
+        }
+    }
+
+    @Test
+    void a_founder_with_a_snapshot_stays_in_its_cluster() throws Exception {
+        try (OneNode member = OneNode.start("raft")) {
+            flags.put("first-index", "100");
+
+            assertStartsIn(foundThenJoin(member));
+        }
+    }
+
+    @Test
+    void an_empty_founder_stays_in_its_cluster_while_its_contact_is_down() throws Exception {
+        flags.put("peers", B + "," + C);
+        String cluster = config().clusterId();
+        KeyValueNode.start(config()).close();
+        flags.remove("peers");
+        flags.put("join", B);
+
+        assertStartsIn(cluster);
+    }
+
+    @Test
+    void a_founder_with_groups_is_told_to_move_only_the_empty_group() throws Exception {
+        flags.put("peers", B + "," + C);
+        RaftGroups.builder(config()).stores().start().close();
+        flags.put("peers", B + "," + D);
+        Path catalog = config().data().resolve("groups/_catalog");
+
+        assertThatThrownBy(() -> RaftGroups.builder(config()).stores().start())
+                .hasMessageContaining("move " + catalog + " out of");
+
+        Files.move(catalog, directory.resolve("aside"));
+        RaftGroups.builder(config()).stores().start().close();
     }
 
     @Test
@@ -185,6 +258,24 @@ class NodeBootstrapTest {
         // The node in --join may no longer exist, years after the first start.
         try (RaftNode again = KeyValueNode.start(config())) {
             assertThat(again.served().report().cluster()).isEqualTo(cluster);
+        }
+    }
+
+    /** Starts a founder with a member of another cluster among its peers, sets the flags to join that member, and returns the first cluster id. */
+    private String foundThenJoin(OneNode member) throws Exception {
+        String contact = member.node().config().advertise().toString();
+        flags.put("peers", contact + "," + B);
+        String cluster = config().clusterId();
+        KeyValueNode.start(config()).close();
+        flags.remove("peers");
+        flags.remove("first-index");
+        flags.put("join", contact);
+        return cluster;
+    }
+
+    private void assertStartsIn(String cluster) throws Exception {
+        try (RaftNode node = KeyValueNode.start(config())) {
+            assertThat(node.served().report().cluster()).isEqualTo(cluster);
         }
     }
 
