@@ -181,6 +181,7 @@ class DoctorAdviceTest {
         copy(directory.resolve("copy"), data);
         start("C");
         String advice = doctor("C runs a leftover of old", 1);
+        assertThat(advice).contains("may be the last one", "only if its group was deleted on purpose");
         assertThat(cluster.client("groups", "prune", "orders", "C", "--yes").text())
                 .contains("C is a member");
         followAdvice(advice);

@@ -302,6 +302,22 @@ class OperationsTest {
     }
 
     @Test
+    @Tag("operations")
+    void doctor_advises_pruning_a_leftover_only_while_its_group_serves() throws Exception {
+        startAll();
+        client.group("one").admin().remove("C");
+        eventually(() -> client.admin().examine().findings().stream().anyMatch(finding -> finding.adviceForShell()
+                .endsWith("delete this copy: raft-client groups prune one C")));
+
+        nodes.get("A").close();
+
+        assertThat(client.admin().examine().findings())
+                .map(Finding::adviceForShell)
+                .anyMatch(advice -> advice.contains("may be the last one"))
+                .noneMatch(advice -> advice.contains("prune"));
+    }
+
+    @Test
     @Tag("long")
     void only_the_copy_of_a_removed_member_is_pruned() throws Exception {
         startAll();

@@ -396,8 +396,24 @@ public final class GroupsExamination {
         for (Groups.Leftover orphan : groups.orphans()) {
             problem(
                     orphan.node() + " runs a leftover of " + orphan.group() + ": it is no member of such a group",
-                    "unless you need its data, delete this copy: ",
-                    new MemberAdvice(orphan.group()).prune(orphan.node()));
+                    orphanAdvice(orphan));
         }
+    }
+
+    private Advice orphanAdvice(Groups.Leftover orphan) {
+        Advice prune = new MemberAdvice(orphan.group()).prune(orphan.node());
+        for (Map.Entry<Group, Survey> listed : surveys.entrySet()) {
+            Group group = listed.getKey();
+            // If the listed group has this node, the orphan belongs to another group with the same name.
+            if (group.name().equals(orphan.group())
+                    && group.nodes().stream().noneMatch(node -> node.name().equals(orphan.node()))) {
+                return listed.getValue().isServing()
+                        ? Advice.of("unless you need its data, delete this copy: ", prune)
+                        : MemberAdvice.KEEP_COPY;
+            }
+        }
+        return Advice.of(
+                "keep this copy, which may be the last one, and start the nodes that are down; only if its group was deleted on purpose: ",
+                prune);
     }
 }

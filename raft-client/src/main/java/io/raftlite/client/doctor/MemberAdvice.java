@@ -21,6 +21,10 @@ public record MemberAdvice(String group) {
     /** Replaces advice about the voters, which are about to change: {@code members add} returns before the new member votes. */
     static final Advice AWAIT_JOINING = Advice.of("wait until the joining members vote");
 
+    /** Replaces the advice to prune. Only a leader with a quorum shows that other nodes have the data of a group. */
+    static final Advice KEEP_COPY =
+            Advice.of("keep its copy until the group serves again, because it may be the last one");
+
     private static final long DEFAULT_ELECTION_MILLIS = 500;
 
     /**
@@ -115,10 +119,11 @@ public record MemberAdvice(String group) {
     }
 
     /** Returns how to get rid of a removed member. Its node may still serve other groups, unless it has left the catalog. */
-    Advice retire(String id) {
-        return group.isEmpty() || group.equals(Groups.CATALOG)
-                ? Advice.of("stop it")
-                : Advice.of("delete its copy: ", prune(id));
+    Advice retire(String id, boolean isGroupServing) {
+        if (group.isEmpty() || group.equals(Groups.CATALOG)) {
+            return Advice.of("stop it");
+        }
+        return isGroupServing ? Advice.of("delete its copy: ", prune(id)) : KEEP_COPY;
     }
 
     public Advice prune(String node) {

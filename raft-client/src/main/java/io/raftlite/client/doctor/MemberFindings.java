@@ -79,15 +79,14 @@ final class MemberFindings {
             case LEFT_BEHIND ->
                 problem(
                         node.label() + " " + node.problem(),
-                        "stop it, and keep its directory; to add it as a new member, start it with --join and a new --data"
-                                + " directory");
+                        "stop it, and keep its directory; to add it as a new member, move that aside, and start it with --join");
             case FOREIGN ->
                 problem(
                         node.label() + " " + node.problem(),
                         "leave it out of ",
                         Advice.ENDPOINTS,
-                        "; to move it to this cluster, remove it from its own cluster first, then start it with --join and a"
-                                + " new --data directory; keep the old directory");
+                        "; to move it to this cluster, remove it from its own cluster first, then move its directory aside,"
+                                + " and start it with --join");
             case HALTED ->
                 problem(
                         node.label() + " has halted: " + state.haltReason(node),
@@ -112,7 +111,7 @@ final class MemberFindings {
     private Advice repair(NodeState node) {
         boolean isWholeNode = change.group().isEmpty() || change.group().equals(Groups.CATALOG);
         if (node.isRemoved() && state.isOutdated(node)) {
-            return Advice.of("it is no member any more, so ", change.retire(node.id()));
+            return Advice.of("it is no member any more, so ", change.retire(node.id(), state.isServing()));
         }
         return state.replaceCopy(node).filter(byHand -> isWholeNode).orElseGet(() -> MemberAdvice.repair(node.id()));
     }
@@ -174,7 +173,7 @@ final class MemberFindings {
             case REMOVED ->
                 problem(
                         node.label() + " was removed, but still runs",
-                        change.retire(node.id()),
+                        change.retire(node.id(), state.isServing()),
                         state.isServing()
                                 ? Advice.of(
                                         ", or add it again: ",
@@ -186,7 +185,7 @@ final class MemberFindings {
                         "check whether it was removed: ",
                         change.list(),
                         "; if so, ",
-                        change.retire(node.id()));
+                        change.retire(node.id(), state.isServing()));
             case STALLED -> state.report(node).map(ConditionFindings::ofStalls).ifPresent(findings::addAll);
             case NOT_FOLLOWING ->
                 problem(
