@@ -11,9 +11,11 @@ import java.util.stream.Collectors;
 
 /** Says what to do about the plan of a recovery that survivors have stored, and not applied, and about the nodes that one has left out. */
 final class RecoveryFindings {
-    static final String CHOOSE_SIDE =
-            "after a mistake, stop the recovered nodes, start them with --join and a new --data"
-                    + " directory, and run raft-client members repair for each; else stop the old nodes at once, and keep their directories";
+    private static final String UNDO = "docs/reference/recovery.md#undo-a-mistaken-recovery";
+
+    static final String CHOOSE_SIDE = "after a mistake, follow " + UNDO
+            + ", because the recovered nodes may have the only current copies of some groups;"
+            + " else stop the old nodes at once, and keep their directories";
 
     private RecoveryFindings() {}
 
@@ -52,7 +54,7 @@ final class RecoveryFindings {
                 "a recovery has left " + names(left) + " behind, and no recovered node responds",
                 "start the recovered nodes, or give their addresses; only if the recovery was a mistake, stop "
                         + left.get(0).ofNode().name()
-                        + ", run raft-node reinstate with its --data, and start it again"));
+                        + ", run raft-node reinstate with its --data, and start it again; all steps are in " + UNDO));
     }
 
     /** Returns whether a node was recovered already, and serves nothing because of the old members. It is not the cluster then. */

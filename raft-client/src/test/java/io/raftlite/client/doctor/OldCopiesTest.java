@@ -182,6 +182,7 @@ class OldCopiesTest {
 
         assertThat(doctor())
                 .startsWith("two clusters may take writes: the old one at A, C, and the recovered one at B")
+                .contains("recovery.md#undo-a-mistaken-recovery")
                 .hasLineCount(1);
         assertThat(status().health()).isEqualTo(ClusterStatus.Health.DEGRADED);
     }

@@ -19,7 +19,8 @@ final class ReinstateCommand {
     static CommandSpec spec() {
         CommandSpec spec = CommandSpecs.command(
                 "Lets the members that a mistaken recovery has left behind serve again.",
-                "Stop the recovered nodes first, or two clusters take writes. What they have taken is not carried over.",
+                "Stop the recovered nodes first, or two clusters take writes. What the recovered groups have taken is not carried over.",
+                "Keep their directories, which may have the only current copies of other groups: see docs/reference/recovery.md.",
                 "Run this on one stopped member, and start it. The other members of its groups follow.");
         spec.addOption(CommandSpecs.required("--data", Path.class, "DIR", "the data directory of a stopped node"));
         return spec;
