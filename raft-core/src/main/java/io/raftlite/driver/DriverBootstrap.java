@@ -252,7 +252,7 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     @Override
     public RuntimeException cause(Decision decision, Evidence witness) {
         return new IllegalStateException(decision.describe()
-                + ", so it has bootstrapped a second cluster; start it with join() and an empty storage, and "
+                + ", so it has bootstrapped a second cluster; move its storage aside, start it with join(), and "
                 + RefusalMonitor.REPAIR);
     }
 
@@ -262,7 +262,7 @@ final class DriverBootstrap implements MemberBootstrap.Host {
             case FOUNDER_MISSING -> "start all founders";
             case WIPED -> RefusalMonitor.REPAIR;
             default ->
-                "if that cluster has continued without this member, start it with join() and an empty storage, and"
+                "if that cluster has continued without this member, move its storage aside, start it with join(), and"
                         + " add it at the leader";
         };
     }

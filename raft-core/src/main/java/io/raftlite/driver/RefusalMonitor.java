@@ -164,7 +164,7 @@ final class RefusalMonitor {
             case OTHER_CLUSTER ->
                 self + " and " + peer + " are of different clusters; give all members the same cluster(…) name and the"
                         + " same list of founders, in which a member that joins later is not; then start the one that was"
-                        + " wrong with an empty storage";
+                        + " wrong again, with its storage moved aside";
             case MISDIRECTED ->
                 "a message between " + self + " and " + peer + " has reached another member than the one that it is"
                         + " for; correct the addresses in the transport";
@@ -173,10 +173,10 @@ final class RefusalMonitor {
                 self + " and " + peer
                         + " have different logs, because the cluster was recovered without one of them, or"
                         + " bootstrapped twice; keep the recovered side, or else the one with the data that you need, and"
-                        + " start the members of the other with join() and an empty storage";
+                        + " start the members of the other with join(), after moving their storage aside";
             case LOG_BEFORE_RECOVERY ->
                 peer + " has the log from before the recovery of " + self
-                        + "; start it with join() and an empty storage, and add it at the leader";
+                        + "; move its storage aside, start it with join(), and add it at the leader";
             case SELF_WIPED -> peer + " knows " + self + " with another disk; " + REPAIR;
             case PEER_WIPED -> self + " knows " + peer + " with another disk; " + REPAIR;
         };

@@ -109,11 +109,11 @@ final class RecoverCommand extends Subcommand {
     private static List<String> steps(Recovery.Group group, Recovery plan) {
         String name = group.group();
         if (name.isEmpty() || name.equals("_catalog")) {
-            return List.of("Start a new cluster on empty directories, and restore a backup into it.");
+            return List.of("Start a new cluster on new directories, and restore a backup into it.");
         }
         if (group.kind().isEmpty()) {
             return List.of(
-                    "To bring " + name + " back, let your program start it on empty directories, and then:",
+                    "To bring " + name + " back, let your program start it on new directories, and then:",
                     "  raft-client --group " + name + " restore FILE");
         }
         int former = group.removed().isEmpty() ? DEFAULT_NODES : group.removed().size();

@@ -44,7 +44,7 @@ final class BootstrapFindings {
 
     private static String advice(Condition condition, String node) {
         return condition.is(ConditionCode.FOUNDER_MISSING)
-                ? "start every founder, on an empty directory if its disk is lost"
+                ? "start every founder, on a new directory if its disk is lost"
                 : "start the members that have the data, if they are down; the log of " + node + " has the other ways";
     }
 }

@@ -54,11 +54,14 @@ final class BackupBootstrap {
         if ((joins && !isMarked) || (!isNew && isComplete(host, config, birth, isMarked))) {
             return birth;
         }
-        InitialBackup backup = read(file.orElseThrow(() -> new NodeException("the start of " + data
-                + " from a backup has not completed; start the node with --restore again, or empty that directory")));
+        InitialBackup backup = read(
+                file.orElseThrow(
+                        () -> new NodeException(
+                                "the start of " + data
+                                        + " from a backup has not completed; start the node with --restore again, or move that directory aside")));
         if (!isMarked) {
             if (Files.exists(data.resolve(StateDirectory.NAME))) {
-                throw new NodeException("--restore: " + data + " has a database; give --data an empty directory");
+                throw new NodeException("--restore: " + data + " has a database; move that directory aside");
             }
             RestoreMark.write(data);
         }
@@ -114,7 +117,7 @@ final class BackupBootstrap {
             }
             if (directory.log().recovered().lastIndex() == 0) {
                 throw new NodeException("--restore: " + data + " was created without a backup, and has no entries;"
-                        + " give --data an empty directory");
+                        + " move the directory aside");
             }
             if (isMarked) {
                 RestoreMark.delete(data);
