@@ -98,6 +98,11 @@ interface Disk {
     /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 
+    /** Like {@link #delete}, but a large file delays no fsync for long. Its readers must have {@link #open opened} it by this name. */
+    default void deleteGradually(String name) throws IOException {
+        delete(name);
+    }
+
     /** Makes the creation, renaming and deletion of files durable. */
     void fsyncDirectory() throws IOException;
 }

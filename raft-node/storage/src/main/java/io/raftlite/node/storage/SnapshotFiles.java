@@ -197,7 +197,7 @@ public final class SnapshotFiles {
         for (EntryId last : lastEntryIds(disk)) {
             // A newer one than the latest was received, and is about to be installed.
             if (last.index() < latest.index() && !pins.containsKey(last) && !unopened.contains(last)) {
-                disk.delete(SnapshotFormat.fileName(last));
+                disk.deleteGradually(SnapshotFormat.fileName(last));
             }
         }
     }
