@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script {@code raft-node}, as someone installs it: beside the jar. */
 @Tag("packaging")
@@ -60,6 +62,18 @@ class LauncherTest {
             int exit = process.awaitExit(LIMIT);
             output.append(process.text());
             return exit;
+        }
+    }
+
+    private RunningProcess node(Path script, Map<String, String> environment) {
+        return start(
+                List.of("sh", script.toString(), "--id=A", "--in-memory", "--port=" + FreePorts.next()), environment);
+    }
+
+    private static void stopOnceItListens(RunningProcess node) throws InterruptedException {
+        try (node) {
+            node.awaitLine("its port", line -> line.contains("listening on"));
+            assertThat(node.terminate()).as(node.text()).isZero();
         }
     }
 
@@ -104,25 +118,26 @@ class LauncherTest {
         Path jar = jar();
         StringBuilder output = new StringBuilder();
         try (WatchService changes = watch(directory)) {
-            List<String> node = List.of("sh", script.toString(), "--id=A", "--in-memory", "--port=" + FreePorts.next());
-            try (RunningProcess first = start(node, Map.of());
-                    RunningProcess second = start(List.of("sh", "raft-node", "--version"), Map.of())) {
-                assertThat(second.awaitExit(LIMIT)).as(second.text()).isZero();
-                first.awaitLine("a leader", line -> line.contains("LEADER"));
-                assertThat(first.terminate()).as(first.text()).isZero();
+            assertThat(run(script, Map.of(), output)).as(output.toString()).isZero();
+            try (RunningProcess first = node(script, Map.of());
+                    RunningProcess second = node(Path.of("raft-node"), Map.of())) {
+                stopOnceItListens(first);
+                stopOnceItListens(second);
             }
             List<String> created = awaitArchive(directory, changes, directory.resolve("none"));
             String archive = archive(directory);
-            assertThat(created).containsExactly(archive + ".list", archive + ".new", archive);
+            assertThat(created).containsExactly(archive + ".loaded", archive + ".list", archive + ".new", archive);
 
             // With this option Java does not start at all unless it can use the archive.
             Map<String, String> withArchive = Map.of("JAVA_OPTS", "-Xshare:on");
             assertThat(run(script, withArchive, output)).as(output.toString()).isZero();
+            run(script, Map.of("JAVA_OPTS", "-XX:+PrintSharedArchiveAndExit"), output);
+            assertThat(output).contains("io.raftlite.RaftLog").doesNotContain("io.raftlite.client.RaftClient");
 
             // A replaced jar may be older, and the process that created its archive may have been killed.
             Files.setLastModifiedTime(jar, FileTime.from(Instant.now().minusSeconds(60)));
             Files.createFile(directory.resolve(archive + ".new"));
-            assertThat(run(script, Map.of(), output)).as(output.toString()).isZero();
+            stopOnceItListens(node(script, Map.of()));
             awaitArchive(directory, changes, directory.resolve(archive));
             assertThat(run(script, withArchive, output)).as(output.toString()).isZero();
         }
@@ -137,14 +152,37 @@ class LauncherTest {
         StringBuilder output = new StringBuilder();
 
         try (WatchService changes = watch(apps)) {
-            assertThat(run(link, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC"), output))
-                    .as(output.toString())
-                    .isZero();
+            stopOnceItListens(node(link, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC")));
             awaitArchive(apps, changes, apps.resolve("none"));
         }
         assertThat(run(link, Map.of("JDK_JAVA_OPTIONS", "-Xmx32m"), output))
                 .as(output.toString())
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        JAVA_OPTS         | -Xmx512m                               | +UseSerialGC InitialHeapSize=67108864
+        JAVA_OPTS         | -Xmx1g                                 | +UseG1GC InitialHeapSize=67108864
+        JAVA_OPTS         | -Xmx2g -XX:MaxHeapSize=48M             | +UseSerialGC
+        JAVA_OPTS         | -Xmx2g -XX:+UseSerialGC                | +UseSerialGC
+        JAVA_OPTS         | -Xmx2g @options                        | +UseParallelGC
+        JDK_JAVA_OPTIONS  | -Xmx1g -Xms128m                        | +UseG1GC InitialHeapSize=134217728
+        JAVA_TOOL_OPTIONS | -Xmx512m -Xmn128m                      | +UseSerialGC MaxNewSize=134217728
+        JAVA_TOOL_OPTIONS | -Xmx256m -XX:MaxHeapFreeRatio=50       | +UseSerialGC MaxHeapFreeRatio=50
+        JAVA_TOOL_OPTIONS | -XX:MaxRAM=1g                          | +UseSerialGC
+        JAVA_TOOL_OPTIONS | -XX:MaxRAM=1g -XX:MaxRAMPercentage=75  | +UseG1GC
+        """)
+    void the_size_of_the_heap_chooses_the_collector_and_the_options_of_the_user_win(
+            String variable, String options, String flags) throws Exception {
+        jar();
+        Files.writeString(directory.resolve("options"), "# for throughput\r\n-XX:+UseParallelGC");
+        StringBuilder output = new StringBuilder();
+
+        int exit = run(script(), Map.of(variable, options + " -XX:+PrintCommandLineFlags"), output);
+
+        assertThat(exit).as(output.toString()).isZero();
+        assertThat(output).contains(flags.split(" ", -1));
     }
 
     @Test
