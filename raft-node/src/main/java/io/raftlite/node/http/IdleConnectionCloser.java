@@ -150,6 +150,10 @@ final class IdleConnectionCloser {
                 Exchanges.whenComplete(exchange, () -> {
                     tracked.sinceNanos = System.nanoTime();
                     tracked.requests.remove(exchange);
+                    if (!exchange.getConnection().isOpen()) {
+                        // Otherwise Undertow sets a timer for the next request, which keeps the connection in memory.
+                        exchange.setPersistent(false);
+                    }
                     if (isOfMember(exchange)) {
                         tracked.untrack();
                     }

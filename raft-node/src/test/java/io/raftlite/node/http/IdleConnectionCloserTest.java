@@ -108,6 +108,23 @@ class IdleConnectionCloserTest {
         }
     }
 
+    /** Undertow's timer for the next request would keep the connection in memory. */
+    @Test
+    void a_connection_that_is_closed_during_a_response_awaits_no_further_request() throws Exception {
+        HttpServer server = start(10, Duration.ofMinutes(10));
+        try (Socket reader = connect()) {
+            send(reader, "/busy");
+            HttpServerExchange exchange = busy.get(1, TimeUnit.MINUTES);
+
+            exchange.getIoThread().execute(() -> new ServerSentEventStream(exchange).close());
+
+            assertThat(ended.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(exchange.isPersistent()).isFalse();
+        } finally {
+            server.close();
+        }
+    }
+
     /** Its server waits for the rest of the body, so that the client can read the response. */
     @Test
     void a_request_that_has_its_response_blocks_no_other_client() throws Exception {
