@@ -1,5 +1,7 @@
 package io.raftlite.node;
 
+import static io.raftlite.routes.RouteTable.HONOUR_KEYS;
+import static io.raftlite.routes.RouteTable.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -7,6 +9,8 @@ import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.routes.RouteTable;
+import io.raftlite.routes.RouteTable.Row;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -41,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The table of roles and routes at a node with groups, over HTTP and on a stream of batches. The table is written out, so that
+ * Tries the {@link RouteTable} at a node with groups, over HTTP and on a stream of batches. The table is written out, so that
  * it also detects a route with the wrong permission. Its routes are also tried with an idempotency key.
  */
 class RolesTest {
@@ -57,63 +61,10 @@ class RolesTest {
             "tenant", "admin orders= admin sums=",
             "admin", "admin"));
 
-    /**
-     * Who may use which routes; {@code G} stands for both groups. The key in requests is outside the prefix, and in a batch
-     * each command is checked by itself.
-     */
-    private static final String TABLE = """
-            nobody outsider prefix read write tenant admin
-              GET /livez /readyz G/livez G/readyz G/version
-            prefix read write tenant admin
-              GET G/ G/openapi.json G/metrics G/api/v1/status G/api/v1/cluster G/api/v1/events G/api/v1/members
-              GET /groups/sums/api/v1/machine/version /groups/orders/api/v1/rights
-              POST /groups/orders/submit /groups/orders/api/v1/submit-batch /groups/orders/api/v1/txn
-              POST /groups/orders/api/v1/subscriptions /groups/orders/api/v1/subscriptions/{subscription}
-            read write tenant admin
-              GET G/api/v1/digest /groups/orders/api/v1/kv /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/watch
-              GET /groups/orders/api/v1/export
-              POST /groups/sums/api/v1/machine/read
-            prefix write tenant admin
-              POST G/api/v1/sessions /groups/orders/api/v1/compare-and-set
-              POST /groups/orders/api/v1/leases /groups/orders/api/v1/leases/renew
-              DELETE /groups/orders/api/v1/leases/{lease}
-            write tenant admin
-              GET /groups/orders/api/v1/locks/{name}
-              PUT /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/locks/{name}
-              POST /groups/orders/api/v1/kv/{key} /groups/sums/api/v1/machine/submit
-              DELETE /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/locks/{name}
-            tenant admin
-              GET G/api/v1/clients G/api/v1/backup /groups/orders/api/v1/leases
-              POST G/api/v1/members G/api/v1/members/upgrade G/api/v1/transfer G/api/v1/snapshot G/api/v1/restore
-              DELETE /groups/orders/api/v1/leases
-            prefix read write admin
-              GET / /openapi.json /metrics /groups /api/v1/groups /api/v1/groups/{group} /api/v1/drain /api/v1/overview
-            admin
-              GET G/api/v1/log G/api/v1/diagnosis /api/v1/recovery /api/v1/versions/{groups}
-              PUT /api/v1/groups/{group} /api/v1/drain
-              POST G/api/v1/log /api/v1/groups/{group} /api/v1/restore/{group} /api/v1/recover /api/v1/recovery
-              DELETE /api/v1/groups/{group} /api/v1/leftovers/{group} /api/v1/damaged/{group} /api/v1/trash/{group} /api/v1/drain
-            """;
-
     private static final Set<String> TAKE_BATCHES = Set.of(
             "/groups/orders/api/v1/submit-batch",
             "/groups/sums/api/v1/machine/submit",
             "/groups/sums/api/v1/machine/read");
-
-    /** The routes that honour an idempotency key, each with a valid query and body. */
-    private static final Map<String, List<String>> HONOUR_KEYS = Map.ofEntries(
-            Map.entry("POST /submit", List.of("", "{\"command\":\"INCR n\"}")),
-            Map.entry("POST /api/v1/txn", List.of("", "{\"then\":[{\"get\":\"n\"}]}")),
-            Map.entry("POST /api/v1/compare-and-set", List.of("", "{\"key\":\"n\",\"value\":\"1\"}")),
-            Map.entry("PUT /api/v1/kv/{key}", List.of("", "1")),
-            Map.entry("POST /api/v1/kv/{key}", List.of("", "{\"value\":\"1\"}")),
-            Map.entry("DELETE /api/v1/kv/{key}", List.of("", "")),
-            Map.entry("POST /api/v1/leases", List.of("", "{\"ttl\":\"1m\"}")),
-            Map.entry("POST /api/v1/leases/renew", List.of("", "{\"leases\":[\"0123456789abcdef\"]}")),
-            Map.entry("DELETE /api/v1/leases/{lease}", List.of("", "")),
-            Map.entry("PUT /api/v1/locks/{name}", List.of("?lease=0123456789abcdef", "{\"value\":\"1\"}")),
-            Map.entry("DELETE /api/v1/locks/{name}", List.of("", "")),
-            Map.entry("POST /api/v1/machine/submit", List.of("", "12345678")));
 
     /** Changes of members and groups have never had an idempotency key; the manual says how to repeat them. */
     private static final Pattern WITHOUT_KEYS =
@@ -139,36 +90,6 @@ class RolesTest {
 
     private static @TempDir Path directory;
     private static RaftGroups node;
-
-    private record Row(String method, String path, List<String> allowed) {
-        private String target() {
-            return path.replace("{name}", "other%2F1").replaceAll("\\{\\w+}", "other")
-                    + (path.endsWith("/watch") ? "?key=other" : "");
-        }
-
-        @Override
-        public String toString() {
-            return method + " " + path;
-        }
-    }
-
-    private static List<Row> rows() {
-        List<Row> rows = new ArrayList<>();
-        List<String> allowed = List.of();
-        for (String line : TABLE.lines().toList()) {
-            List<String> words = List.of(line.strip().split(" "));
-            if (!line.startsWith(" ")) {
-                allowed = words;
-                continue;
-            }
-            for (String path : words.subList(1, words.size())) {
-                for (String group : path.startsWith("G") ? List.of("/groups/orders", "/groups/sums") : List.of("")) {
-                    rows.add(new Row(words.get(0), path.replaceFirst("^G", group), allowed));
-                }
-            }
-        }
-        return rows;
-    }
 
     static Stream<String> clients() {
         return Stream.concat(Stream.of(NOBODY), CLIENTS.keySet().stream());
@@ -253,9 +174,9 @@ class RolesTest {
         List<String> wrong = new ArrayList<>();
         for (Row row : rows()) {
             // Some responses to GET have no end.
-            int status = send(client, row.method.equals("GET") ? "HEAD" : row.method, row.target())
+            int status = send(client, row.method().equals("GET") ? "HEAD" : row.method(), row.target())
                     .statusCode();
-            boolean isRight = row.allowed.contains(client)
+            boolean isRight = row.allowed().contains(client)
                     ? status != 401 && status != 403
                     : status == (client.equals(NOBODY) ? 401 : 403);
             if (!isRight) {
@@ -276,7 +197,7 @@ class RolesTest {
                 return;
             }
             for (Row row : rows()) {
-                boolean isServed = row.allowed.contains(client) && TAKE_BATCHES.contains(row.path);
+                boolean isServed = row.allowed().contains(client) && TAKE_BATCHES.contains(row.path());
 
                 assertThat(status(stream, row.target())).as(row.toString()).isEqualTo(isServed ? 200 : DECLINED);
             }
@@ -288,13 +209,14 @@ class RolesTest {
         sendWithKey("PUT", "/groups/orders/api/v1/kv/first", "use");
         sendWithKey("POST", "/groups/sums/api/v1/machine/submit", "firstuse");
 
-        for (Row row : rows().stream().filter(row -> !row.method.equals("GET")).toList()) {
+        for (Row row :
+                rows().stream().filter(row -> !row.method().equals("GET")).toList()) {
             String route = row.toString().replaceFirst(" /groups/\\w+", " ");
             String body = route.endsWith("/submit-batch") ? "{\"command\":\"INCR n\"}" : "";
             List<String> request = HONOUR_KEYS.getOrDefault(route, List.of("", body));
             String target = row.target().replace("leases/other", "leases/0123456789abcdef") + request.get(0);
 
-            String response = sendWithKey(row.method, target, request.get(1));
+            String response = sendWithKey(row.method(), target, request.get(1));
 
             if (HONOUR_KEYS.containsKey(route)) {
                 assertThat(response).as(row.toString()).contains("was used for another command");

@@ -14,6 +14,13 @@ final class Callback implements Runnable, AutoCloseable {
     private volatile boolean hasRunOnTimer;
     private volatile @Nullable Throwable failure;
 
+    /** Returns a callback that does not block. */
+    static Callback observer() {
+        Callback callback = new Callback();
+        callback.close();
+        return callback;
+    }
+
     void attachTo(CompletableFuture<?> future) {
         var unused = future.whenComplete((result, reason) -> {
             failure = reason;

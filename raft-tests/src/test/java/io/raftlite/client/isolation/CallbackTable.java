@@ -30,7 +30,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Every public method of the client that returns a future or takes a function. {@link Trial} says what is done with a row. */
+/**
+ * Every public method of the client that returns a future or takes a function. {@link Trial} and {@link RepeatedRows} say what is done
+ * with a row.
+ */
 final class CallbackTable {
     private static final ReadOptions STALE = new ReadOptions(Consistency.STALE, 0);
     private static final String NEEDS_RESULT = "it runs only on a result";
@@ -129,12 +132,12 @@ final class CallbackTable {
 
     private static Stream<Row> leases() {
         return Stream.of(
-                loss("Permit.onLost(Runnable)", (t, name) -> Semaphore.acquire(t.store, name, 1, NEVER)::onLost)
+                loss("Permit.onLost(Runnable)", (t, name) -> t.own(Semaphore.acquire(t.store, name, 1, NEVER))::onLost)
                         .once()
                         .exempt(
                                 "its TTL is always 15 seconds, and the listener is that of Lease.onLost",
                                 Outcome.TIMEOUT),
-                loss("Lock.onLost(Runnable)", (t, name) -> Lock.acquire(t.store, name, NEVER, t.ttl)::onLost),
+                loss("Lock.onLost(Runnable)", (t, name) -> t.own(Lock.acquire(t.store, name, NEVER, t.ttl))::onLost),
                 loss("Lease.onLost(Runnable)", (t, name) -> {
                     Waits.await("the required key", t.store.set(name, "v"));
                     Lease lease = t.openLease(t.ttl);
@@ -145,15 +148,16 @@ final class CallbackTable {
                             Lease lease = t.openLease(t.ttl);
                             return callback -> lease.monitorKey(unique(), exists -> callback.run());
                         })
+                        .atRenewal()
                         .onlyAtSuccess("only a renewal has a report"),
                 new Row(
                                 "LeaderElection.withCallbacks(RaftClient,String,String,LongConsumer,Runnable)",
-                                t -> callback -> LeaderElection.withCallbacks(
-                                        t.store, unique(), "me", token -> callback.run(), () -> {}))
+                                t -> callback -> t.own(LeaderElection.withCallbacks(
+                                        t.store, unique(), "me", token -> callback.run(), () -> {})))
                         .onlyAtSuccess("only a leader gets a callback"),
                 new Row(
                                 "LeaderElection.withCallbacks(RaftClient,String,String,LongConsumer,Runnable,Duration)",
-                                t -> callback -> LeaderElection.withCallbacks(
+                                t -> callback -> t.own(LeaderElection.withCallbacks(
                                         t.store,
                                         unique(),
                                         "me",
@@ -161,31 +165,33 @@ final class CallbackTable {
                                             throw new IllegalStateException("ends the term");
                                         },
                                         callback,
-                                        NEVER))
+                                        NEVER)))
                         .onlyAtSuccess("only a leader gets a callback"),
-                future("Lease.opened()", t -> t.store.lease(NEVER).opened()),
+                future("Lease.opened()", t -> t.own(t.store.lease(NEVER)).opened()),
                 future("Lease.closeAsync()", t -> t.openLease(NEVER), Lease::closeAsync),
                 new Row(
                                 "LeaderElection(RaftClient,String,String,Task)",
-                                t -> callback -> new LeaderElection(t.store, unique(), "me", token -> callback.run()))
+                                t -> callback ->
+                                        t.own(new LeaderElection(t.store, unique(), "me", token -> callback.run())))
                         .onlyAtSuccess("only a leader runs the task"),
                 new Row(
                                 "LeaderElection(RaftClient,String,String,Task,Duration)",
-                                t -> callback ->
-                                        new LeaderElection(t.store, unique(), "me", token -> callback.run(), NEVER))
+                                t -> callback -> t.own(
+                                        new LeaderElection(t.store, unique(), "me", token -> callback.run(), NEVER)))
                         .onlyAtSuccess("only a leader runs the task"));
     }
 
     /** With a node that responds, the cause of the loss is a deleted key. */
-    private static Row loss(String method, BiFunction<Trial, String, Consumer<Runnable>> acquire) {
+    private static Row loss(String method, BiFunction<Program, String, Consumer<Runnable>> acquire) {
         return new Row(method, t -> {
-            String name = unique();
-            Consumer<Runnable> onLost = acquire.apply(t, name);
-            return callback -> {
-                onLost.accept(callback);
-                t.mustEnd("deletePrefix", t.store.deletePrefix(name));
-            };
-        });
+                    String name = unique();
+                    Consumer<Runnable> onLost = acquire.apply(t, name);
+                    return callback -> {
+                        onLost.accept(callback);
+                        t.mustEnd("deletePrefix", t.store.deletePrefix(name));
+                    };
+                })
+                .atRenewal();
     }
 
     private static Stream<Row> places() {
@@ -217,7 +223,7 @@ final class CallbackTable {
         return new Row(method, t -> {
             Lease lease = t.openLease(NEVER);
             return callback -> {
-                Place place = t.store.takePlace(unique(), "me", lease, t.timeout);
+                Place place = t.own(t.store.takePlace(unique(), "me", lease, t.timeout));
                 callback.attachTo(blocked.apply(place));
                 t.mustEnd("the other future of the place", other.apply(place));
             };
@@ -236,16 +242,16 @@ final class CallbackTable {
                         "RaftClient.watchPrefix(String,String,Consumer)",
                         (store, to) -> store.watchPrefix(TICK, "0", to)),
                 watch("CachedKeys(RaftClient,String,Consumer)", (store, to) -> new CachedKeys(store, TICK, to)),
-                future("Watch.failure()", t -> t.store.watch(TICK, change -> {}), Watch::failure)
+                future("Watch.failure()", t -> t.own(t.store.watch(TICK, change -> {})), Watch::failure)
                         .exempt(endless, Outcome.SUCCESS, Outcome.TIMEOUT),
-                future("CachedKeys.failure()", t -> new CachedKeys(t.store, TICK), CachedKeys::failure)
+                future("CachedKeys.failure()", t -> t.own(new CachedKeys(t.store, TICK)), CachedKeys::failure)
                         .exempt(endless, Outcome.SUCCESS, Outcome.TIMEOUT));
     }
 
-    private static Row watch(String method, BiFunction<RaftClient, Consumer<KeyChange>, ?> begin) {
+    private static Row watch(String method, BiFunction<RaftClient, Consumer<KeyChange>, AutoCloseable> begin) {
         return new Row(method, t -> {
                     List<Callback> attached = new CopyOnWriteArrayList<>();
-                    var unused = begin.apply(t.store, change -> attached.forEach(Callback::run));
+                    t.own(begin.apply(t.store, change -> attached.forEach(Callback::run)));
                     return attached::add;
                 })
                 .onlyAtSuccess("the listener receives only changes");
@@ -254,16 +260,16 @@ final class CallbackTable {
     private static Stream<Row> builder() {
         return Stream.of(
                 function("Builder.onCall(BiConsumer)", (t, callback) -> {
-                    t.onCall.add(callback);
+                    t.listeners.onCall.add(callback);
                     return t.store.set("k", "v");
                 }),
                 function("Builder.executor(Executor)", (t, callback) -> {
-                    t.onExecute.add(callback);
+                    t.listeners.onExecute.add(callback);
                     return t.store.set("k", "v");
                 }),
                 function("Builder.onSessionExpired(LongConsumer)", (t, callback) -> {
-                            t.onSessionExpired.add(callback);
-                            t.proxy.redirect(t.clusters.spare);
+                            t.listeners.onSessionExpired.add(callback);
+                            t.expireSession.run();
                             return t.store.set("k", "v");
                         })
                         .once()
@@ -288,18 +294,18 @@ final class CallbackTable {
         return new Row(method, t -> callback -> {}).exempt("it runs only on the caller's thread", Outcome.values());
     }
 
-    private static Row future(String method, Function<Trial, CompletableFuture<?>> call) {
+    private static Row future(String method, Function<Program, CompletableFuture<?>> call) {
         return future(method, t -> t, call);
     }
 
-    private static <T> Row future(String method, Function<Trial, T> prepare, Function<T, CompletableFuture<?>> call) {
+    private static <T> Row future(String method, Function<Program, T> prepare, Function<T, CompletableFuture<?>> call) {
         return new Row(method, t -> {
             T prepared = prepare.apply(t);
             return callback -> callback.attachTo(call.apply(prepared));
         });
     }
 
-    private static Row function(String method, BiFunction<Trial, Callback, CompletableFuture<?>> call) {
+    private static Row function(String method, BiFunction<Program, Callback, CompletableFuture<?>> call) {
         return new Row(method, t -> callback -> {
             var unused = call.apply(t, callback);
         });

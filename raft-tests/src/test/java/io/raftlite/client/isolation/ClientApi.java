@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The public methods and constructors of the types in the client's {@code api.txt}. */
-final class ClientApi {
+public final class ClientApi {
     private ClientApi() {}
 
-    static Stream<Executable> all() throws IOException {
+    public static Stream<Executable> all() throws IOException {
         return Files.readAllLines(Path.of("..", "raft-client", "api.txt")).stream()
                 .map(line -> line.substring(0, line.indexOf(':')))
                 .distinct()
@@ -35,7 +35,7 @@ final class ClientApi {
     }
 
     /** Returns a name like {@code RaftClient.get(String)}. */
-    static String name(Executable member) {
+    public static String name(Executable member) {
         return member.getDeclaringClass().getSimpleName()
                 + (member instanceof Method ? "." + member.getName() : "")
                 + Stream.of(member.getParameterTypes())

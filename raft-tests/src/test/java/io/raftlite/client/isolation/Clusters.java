@@ -9,10 +9,6 @@ import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.ports.FreePorts;
-import io.raftlite.replica.Snapshot;
-import io.raftlite.replica.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -44,34 +40,6 @@ final class Clusters implements AutoCloseable {
     private final RaftClient ofGroups = client(groups).build();
     private final List<RaftNode> stores;
     private final RaftGroups host;
-
-    /** Counts its commands; any bytes are a command or a query. */
-    private static final class Counter implements StateMachine {
-        private long count;
-
-        @Override
-        public ByteBuffer apply(long index, ByteBuffer command) {
-            count++;
-            return query(command);
-        }
-
-        @Override
-        public ByteBuffer query(ByteBuffer query) {
-            return bytes(count);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            byte[] state = new byte[Long.BYTES];
-            bytes(count).get(state);
-            return output -> output.write(state);
-        }
-
-        @Override
-        public void restore(InputStream input) throws IOException {
-            count = ByteBuffer.wrap(input.readAllBytes()).getLong();
-        }
-    }
 
     Clusters(Path directory) throws NodeException {
         stores = List.of(RaftNode.start(config(store, directory)), RaftNode.start(config(spare, directory)));

@@ -11,7 +11,7 @@ final class Row {
     final String method;
 
     /** Makes the calls that need a responding node. Its result attaches a callback while the node is silent, and must not block. */
-    final Function<Trial, Consumer<Callback>> prepare;
+    final Function<Program, Consumer<Callback>> prepare;
 
     /** The outcomes that are not tried, each with its reason. */
     final Map<Outcome, String> exemptions = new EnumMap<>(Outcome.class);
@@ -19,8 +19,9 @@ final class Row {
     String name;
     boolean needsCounter;
     boolean isOnce;
+    boolean needsRenewal;
 
-    Row(String method, Function<Trial, Consumer<Callback>> prepare) {
+    Row(String method, Function<Program, Consumer<Callback>> prepare) {
         this.method = method;
         this.prepare = prepare;
         this.name = method;
@@ -43,6 +44,12 @@ final class Row {
 
     Row onCounter() {
         needsCounter = true;
+        return this;
+    }
+
+    /** Marks a callback that runs only at the next renewal of a lease. */
+    Row atRenewal() {
+        needsRenewal = true;
         return this;
     }
 

@@ -8,19 +8,12 @@ import static io.raftlite.client.isolation.Waits.retry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.Lease;
-import io.raftlite.client.Place;
 import io.raftlite.client.RaftClient;
-import io.raftlite.client.TypedClient;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -33,58 +26,41 @@ import java.util.stream.Stream;
 final class Trial implements AutoCloseable {
     private static final Duration SHORT = Duration.ofSeconds(2);
 
-    final Clusters clusters;
-    final PausingProxy proxy;
-    final Duration timeout;
-    final Duration ttl;
-    final RaftClient store;
-    final RaftClient counter;
-
-    // Each call of a listener of the builder takes one callback from its queue.
-    final Queue<Callback> onCall = new ConcurrentLinkedQueue<>();
-    final Queue<Callback> onExecute = new ConcurrentLinkedQueue<>();
-    final Queue<Callback> onSessionExpired = new ConcurrentLinkedQueue<>();
-
+    private final Clusters clusters;
+    private final PausingProxy proxy;
+    private final RaftClient client;
+    private final RaftClient store;
+    private final RaftClient counter;
+    private final Program program;
     private final Row row;
     private final Outcome outcome;
     private final boolean isClosing;
-    private final RaftClient client;
     private final List<Callback> blocked = new ArrayList<>();
-    private final List<Map.Entry<String, Callback>> others = new ArrayList<>();
 
     Trial(Clusters clusters, Row row, Outcome outcome) throws IOException {
         this.clusters = clusters;
         this.row = row;
         this.outcome = outcome;
         isClosing = outcome == Outcome.CLOSE || outcome == Outcome.GROUP_CLOSE;
-        timeout = outcome == Outcome.TIMEOUT ? SHORT : NEVER;
-        ttl = isClosing ? NEVER : SHORT;
         boolean hasGroups = row.needsCounter || outcome == Outcome.GROUP_CLOSE;
         proxy = new PausingProxy(hasGroups ? clusters.groups : clusters.store);
-        RaftClient.Builder builder = Clusters.client(proxy.url())
-                .timeout(timeout)
-                .attemptTimeout(timeout)
-                .onCall((took, code) -> runNext(onCall))
-                .onSessionExpired(session -> runNext(onSessionExpired));
-        if (row.method.startsWith("Builder.executor")) {
-            builder.executor(task -> {
-                runNext(onExecute);
-                task.run();
-            });
-        }
-        client = builder.build();
+        Duration timeout = outcome == Outcome.TIMEOUT ? SHORT : NEVER;
+        Program.Listeners listeners = new Program.Listeners();
+        RaftClient.Builder builder =
+                Clusters.client(proxy.url()).timeout(timeout).attemptTimeout(timeout);
+        client = listeners
+                .addTo(builder, row.method.startsWith("Builder.executor"))
+                .build();
         store = hasGroups ? client.group("store") : client;
         counter = row.needsCounter ? client.group("counter") : store;
-    }
-
-    private static void runNext(Queue<Callback> callbacks) {
-        Optional.ofNullable(callbacks.poll()).ifPresent(Callback::run);
+        program =
+                new Program(store, counter, isClosing ? NEVER : SHORT, listeners, () -> proxy.redirect(clusters.spare));
     }
 
     /** Returns false if a callback was attached too late to block the client. */
     boolean run() throws Exception {
         await("the first write", store.set(unique(), "v"));
-        List<Consumer<Callback>> calls = Stream.generate(() -> row.prepare.apply(this))
+        List<Consumer<Callback>> calls = Stream.generate(() -> row.prepare.apply(program))
                 .limit(row.isOnce ? 1 : 3)
                 .toList();
         proxy.pause();
@@ -113,7 +89,7 @@ final class Trial implements AutoCloseable {
             }
         }
 
-        others.forEach(other -> other.getValue().awaitEntry("the end of " + other.getKey()));
+        program.awaitOthers();
         proxy.resume();
         CompletableFuture<?> otherClient = Waits.start(() -> assertContinues(clusters.other));
         if (!isClosing) {
@@ -129,30 +105,19 @@ final class Trial implements AutoCloseable {
     }
 
     private void beginOtherCalls() {
-        mustEnd("set", store.set(unique(), "v"));
-        mustEnd("get", store.get(unique()));
-        mustEnd(
+        program.mustEnd("set", store.set(unique(), "v"));
+        program.mustEnd("get", store.get(unique()));
+        program.mustEnd(
                 "a transaction",
                 store.transaction().get(unique()).delete(unique()).submit());
         Lease lease = store.lease(NEVER);
-        mustEnd("Lease.opened", lease.opened());
-        mustEnd("Place.first", store.takePlace(unique(), "me", lease, timeout).first());
+        program.mustEnd("Lease.opened", lease.opened());
+        program.mustEnd(
+                "Place.first",
+                store.takePlace(unique(), "me", lease, program.timeout).first());
         if (row.needsCounter) {
-            mustEnd("awaitState", counter.awaitState(bytes(0), answer -> true, timeout));
+            program.mustEnd("awaitState", counter.awaitState(bytes(0), answer -> true, program.timeout));
         }
-    }
-
-    /** Requires that a future ends while the row's callbacks block. */
-    void mustEnd(String name, CompletableFuture<?> future) {
-        Callback observer = observer();
-        observer.attachTo(future);
-        others.add(Map.entry(name, observer));
-    }
-
-    private static Callback observer() {
-        Callback callback = new Callback();
-        callback.close();
-        return callback;
     }
 
     /** Runs on a thread of its own, because a close may run the callbacks of the futures that it fails. */
@@ -174,8 +139,8 @@ final class Trial implements AutoCloseable {
         if (row.isOnce) {
             return true;
         }
-        Callback later = observer();
-        row.prepare.apply(this).accept(later);
+        Callback later = Callback.observer();
+        row.prepare.apply(program).accept(later);
         later.awaitEntry("a later callback of the same kind");
         return later.failure().isEmpty();
     }
@@ -197,27 +162,12 @@ final class Trial implements AutoCloseable {
         try (Lease kept = client.sharedLease(ttl);
                 Lease probe = client.sharedLease(ttl)) {
             await("a later lease", probe.opened());
-            Callback lost = observer();
+            Callback lost = Callback.observer();
             probe.onLost(lost);
             probe.requireKey(unique());
             lost.awaitEntry("a renewal");
             return kept.isAlive();
         }
-    }
-
-    TypedClient<Long, Long> typed() {
-        return counter.typed(Clusters::bytes, ByteBuffer::getLong);
-    }
-
-    Lease openLease(Duration leaseTtl) {
-        return await("a lease", store.lease(leaseTtl).opened());
-    }
-
-    /** Returns a place that is in its queue. */
-    Place enqueue(String queue) {
-        Place place = store.takePlace(queue, "me", openLease(NEVER), timeout);
-        await("a place", place.taken());
-        return place;
     }
 
     @Override
