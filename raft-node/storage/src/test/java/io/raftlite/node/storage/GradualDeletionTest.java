@@ -1,6 +1,7 @@
 package io.raftlite.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.EntryId;
 import java.io.IOException;
@@ -38,6 +39,21 @@ class GradualDeletionTest {
 
             assertThat(observer.size()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void a_snapshot_stays_whole_until_its_deletion_is_durable() throws IOException {
+        FaultyDisk names = new FaultyDisk();
+        names.create(NAME).close();
+        names.fsyncDirectory();
+        // The deletion succeeds, and the power fails before the next operation.
+        names.crashAt(names.operations() + 2);
+
+        assertThatThrownBy(() -> new GradualDeletion(directory).delete(names, NAME))
+                .isInstanceOf(FaultyDisk.CrashedException.class);
+
+        assertThat(names.list()).isEmpty();
+        assertThat(snapshot).hasSize(BYTES);
     }
 
     @Test
