@@ -50,6 +50,7 @@ final class FaultyDisk implements Disk {
     private TreeMap<String, Node> syncedNames = new TreeMap<>();
     private long operations;
     private long reservations;
+    private int largestDirectBytes;
     private final AtomicInteger openFiles = new AtomicInteger();
     private long crashAt = Long.MAX_VALUE;
     private long failAt = Long.MAX_VALUE;
@@ -65,6 +66,11 @@ final class FaultyDisk implements Disk {
     /** Returns how many files were reserved. */
     long reservations() {
         return reservations;
+    }
+
+    /** Returns the capacity of the largest direct buffer that was written. */
+    int largestDirectBytes() {
+        return largestDirectBytes;
     }
 
     /** Returns how many handles were opened and not closed. */
@@ -275,6 +281,9 @@ final class FaultyDisk implements Disk {
         /** A crash may come between any two blocks. */
         @Override
         public void write(long position, ByteBuffer from) throws IOException {
+            if (from.isDirect()) {
+                largestDirectBytes = Math.max(largestDirectBytes, from.capacity());
+            }
             long at = position;
             if (full && position + from.remaining() > node.written.length) {
                 throw new DiskFullException("no space");

@@ -1,6 +1,7 @@
 package io.raftlite.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
@@ -51,6 +52,35 @@ class LogWorkerTest {
 
     private boolean execute(List<LogWorker.Work> batch) throws InterruptedException {
         return worker.begin(batch).isPresent() && worker.finish();
+    }
+
+    @Test
+    void a_large_record_between_small_ones_takes_no_direct_memory_and_outlasts_a_full_disk() throws IOException {
+        FaultyDisk large = new FaultyDisk();
+        int segmentBytes = 8 << 20;
+        LogRecovery.create(large, 42, segmentBytes);
+        LogWriter writer = Logs.recover(large, 42, MEMBERS, segmentBytes, 0).writer();
+        Entry before = append(writer, 1, 10);
+        Entry between = append(writer, 2, 2 << 20);
+        large.setFullToWrites(true);
+        assertThatThrownBy(writer::sync).isInstanceOf(DiskFullException.class);
+        large.setFullToWrites(false);
+        writer.sync();
+        Entry after = append(writer, 3, 10);
+        writer.sync();
+        large.cut();
+
+        assertThat(large.largestDirectBytes()).isLessThanOrEqualTo(1 << 20);
+        assertThat(Logs.recover(large, 42, MEMBERS, segmentBytes, segmentBytes)
+                        .state()
+                        .tail())
+                .containsExactly(before, between, after);
+    }
+
+    private static Entry append(LogWriter writer, long index, int bytes) throws IOException {
+        Entry entry = Entry.of(new EntryId(index, 1), 0, Entry.Type.COMMAND, ByteBuffer.allocate(bytes));
+        writer.append(new Ready.Persist(index, new HardState(1, NodeId.NONE), 0, Optional.empty(), 0, List.of(entry)));
+        return entry;
     }
 
     @Test
