@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Which applied entries a leader keeps in memory, and which in its log. */
@@ -44,6 +45,20 @@ class AppliedEntriesTest {
         leader.endIteration();
 
         assertThat(leader.compactions).isEqualTo(List.of(21L));
+    }
+
+    @Test
+    void a_follower_keeps_durable_entries_in_memory_until_it_has_applied_them() {
+        TestServer follower = TestServer.of(leader.config, 3, 1, NodeId.NONE);
+        List<Entry> entries = LongStream.rangeClosed(1, 3)
+                .mapToObj(index -> Entry.of(new EntryId(index, 1), 0, Entry.Type.COMMAND, TestServer.bytes(COMMAND)))
+                .toList();
+        follower.receive(new Message.AppendRequest(follower.from(B), 1, EntryId.ZERO, entries, 0, 0));
+        follower.persistAll();
+
+        follower.receive(new Message.AppendRequest(follower.from(B), 1, new EntryId(3, 1), List.of(), 3, 0));
+
+        assertThat(follower.applied).flatMap(Ready.Apply::entries).isEqualTo(entries);
     }
 
     private void write(int commands, NodeId... peers) {
