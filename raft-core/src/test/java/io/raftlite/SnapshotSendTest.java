@@ -303,6 +303,23 @@ class SnapshotSendTest {
     }
 
     @Test
+    void a_peer_has_caught_up_once_it_lacks_only_recent_entries_even_if_they_have_left_memory() {
+        String large = "x".repeat(100_000);
+        TestServer leader = TestServer.leader(settings().logCacheBytes(1 << 20).build(), 3);
+        leader.live(Duration.ofSeconds(1), C);
+        writeAndSnapshot(leader, 20, large, C);
+        InstallSnapshot offer = pulledBy(leader, B);
+        writeAndSnapshot(leader, 5, large, C);
+        // Those five entries leave memory while B is silent.
+        leader.live(Duration.ofSeconds(1), C);
+
+        leader.receive(response(leader, offer, offer.snapshot().index(), false));
+        writeAndSnapshot(leader, 20, large, C);
+
+        assertThat(leader.status().firstIndex()).isEqualTo(leader.status().lastIndex() - 9);
+    }
+
+    @Test
     void the_log_is_kept_for_a_peer_up_to_a_bound_of_bytes() {
         TestServer leader =
                 writing(settings().snapshotBytes(100).maxPendingBytes(100).build());
@@ -379,8 +396,12 @@ class SnapshotSendTest {
     }
 
     private static void writeAndSnapshot(TestServer leader, int commands, NodeId... peers) {
+        writeAndSnapshot(leader, commands, "x", peers);
+    }
+
+    private static void writeAndSnapshot(TestServer leader, int commands, String command, NodeId... peers) {
         for (int i = 0; i < commands; i++) {
-            leader.propose(100, "x");
+            leader.propose(100, command);
             leader.runUntilIdle(peers);
         }
         leader.raft.snapshotTaken(
