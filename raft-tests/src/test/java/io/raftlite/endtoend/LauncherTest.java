@@ -163,7 +163,9 @@ class LauncherTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         JAVA_OPTS         | -Xmx512m                               | +UseSerialGC InitialHeapSize=67108864
-        JAVA_OPTS         | -Xmx1g                                 | +UseG1GC InitialHeapSize=67108864
+        JAVA_OPTS         | -Xmx1g                                 | +UseG1GC InitialHeapSize=67108864 G1HeapRegionSize=4194304
+        JAVA_OPTS         | -Xmx1g -XX:ParallelGCThreads=0         | +UseSerialGC
+        JAVA_OPTS         | -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -XX:MaxRAMGone=2 | +UseG1GC
         JAVA_OPTS         | -Xmx2g -XX:MaxHeapSize=48M             | +UseSerialGC
         JAVA_OPTS         | -Xmx2g -XX:+UseSerialGC                | +UseSerialGC
         JAVA_OPTS         | -Xmx2g @options                        | +UseParallelGC
