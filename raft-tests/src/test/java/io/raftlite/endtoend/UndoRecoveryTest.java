@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,11 +33,13 @@ class UndoRecoveryTest {
 
     private RealCluster cluster;
 
+    /** The variable of the operator's shell. */
+    private String aside = "";
+
     @BeforeEach
-    void startFiveNodes() {
+    void prepareFiveNodes() {
         cluster = new RealCluster(directory, 5, "--groups");
         cluster.useIds();
-        cluster.startSettled();
     }
 
     @AfterEach
@@ -50,6 +53,10 @@ class UndoRecoveryTest {
                 .section("Undo a mistaken recovery")
                 .onPorts(cluster.names().stream().map(cluster::port).toList())
                 .blocks("console");
+        // An earlier undo has left its directories behind.
+        type("mkdir -p data/D data/E");
+        type(steps.get(MOVE_ASIDE));
+        cluster.startSettled();
         recoverByMistake();
 
         cluster.process("D").terminate();
@@ -130,10 +137,12 @@ class UndoRecoveryTest {
             } else if (line.startsWith("raft-node ")) {
                 cluster.requireTool(arguments.toArray(String[]::new));
             } else {
-                try (RunningProcess process = RunningProcess.start(directory, words)) {
+                try (RunningProcess process = RunningProcess.start(
+                        directory, List.of("sh", "-ec", line + "; echo \"$aside\""), Map.of("aside", aside))) {
                     assertThat(process.awaitExit(RunningProcess.LIMIT))
                             .as("%s: %s", line, process.text())
                             .isZero();
+                    aside = process.text().strip();
                 }
             }
         }
