@@ -220,6 +220,23 @@ class AccessTest {
         return response.statusCode() == 200 ? "200" : ApiResponses.problem(response);
     }
 
+    @Test
+    void only_the_token_that_has_opened_a_subscription_may_change_it() throws Exception {
+        HttpRequest open = request(leader, "app", "POST", "/api/v1/subscriptions", "{\"watches\":[]}");
+        try (Stream<String> events = CLIENT.send(open, BodyHandlers.ofLines()).body()) {
+            String first = events.filter(line -> !line.isEmpty()).findFirst().orElseThrow();
+            String path = "/api/v1/subscriptions/"
+                    + JsonParser.parseString(first.substring("data: ".length()))
+                            .getAsJsonObject()
+                            .get("subscription")
+                            .getAsString();
+            String change = "{\"watches\":[{\"watch\":1,\"key\":\"app/x\"}]}";
+
+            assertThat(send(leader, "admin", "POST", path, change).statusCode()).isEqualTo(404);
+            assertThat(send(leader, "app", "POST", path, change).statusCode()).isEqualTo(200);
+        }
+    }
+
     /** A node, and every route that it has. */
     private record Served(RaftNode node, List<Route> routes) {
         @Override

@@ -52,6 +52,18 @@ class RenewalCollectorTest {
     }
 
     @Test
+    void a_renewal_joins_an_entry_with_all_its_leases() {
+        RenewalCollector collector = beside(1_000);
+        var unused = Stream.of(List.of(1L, 2L), List.of(3L, 4L))
+                .map(collector::renew)
+                .toList();
+
+        timers.forEach(Runnable::run);
+
+        assertThat(log).containsExactly(LeaseCommand.renew(List.of(1L, 2L, 3L, 4L)));
+    }
+
+    @Test
     void a_renewal_fails_if_its_entry_cannot_be_submitted() {
         RenewalCollector collector = new RenewalCollector(
                 command -> {
