@@ -26,6 +26,7 @@ final class LeaseState {
     private final String id;
     private final Duration ttl;
     private final boolean isShared;
+    private final long createdNanos;
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private volatile boolean isOpen;
 
@@ -45,14 +46,19 @@ final class LeaseState {
     /** The users that have not closed it. One that has lost it may still work under it. */
     int holders;
 
+    /** The client that uses it, or has used it last. */
+    volatile LeaseOwner owner;
+
     private long dueNanos;
     private long usedNanos;
 
-    LeaseState(Duration ttl, boolean isShared, long nowNanos) {
+    LeaseState(LeaseOwner owner, Duration ttl, boolean isShared, long nowNanos) {
         // Nodes read it as a positive number.
         this.id = HexFormat.of().toHexDigits(RANDOM.nextLong() & Long.MAX_VALUE);
+        this.owner = owner;
         this.ttl = ttl;
         this.isShared = isShared;
+        this.createdNanos = nowNanos;
         this.usedNanos = nowNanos;
         renewed(nowNanos);
     }
@@ -63,6 +69,10 @@ final class LeaseState {
 
     Duration ttl() {
         return ttl;
+    }
+
+    long ageNanos(long nowNanos) {
+        return nowNanos - createdNanos;
     }
 
     boolean isShared() {

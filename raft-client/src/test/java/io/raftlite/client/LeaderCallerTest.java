@@ -63,7 +63,7 @@ class LeaderCallerTest {
 
             assertThat(client.get("a", new ReadOptions(Consistency.STALE, 0)).join())
                     .contains("near");
-            assertThat(client.cluster.endpoints().leader()).contains(second.url());
+            assertThat(client.cluster.leader().order().leader()).contains(second.url());
         }
     }
 

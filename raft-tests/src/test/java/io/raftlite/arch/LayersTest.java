@@ -29,8 +29,9 @@ final class LayersTest {
     /** The packages that are written against a public API alone, and all of ours that they may use. */
     private static final Map<String, List<String>> PROGRAMS = Map.of(
             "node.kv", List.of("replica", "common", "protocol"),
-            // Blocking recipes must not wait for the executor of the program. That package sends no request.
-            "client.recipes", List.of("client", "client.callbacks", "common"),
+            // Blocking recipes must not wait for the executor of the program. That package sends no request, nor do the
+            // codes of errors.
+            "client.recipes", List.of("client", "client.callbacks", "client.text", "common"),
             "testing", List.of("node", "node.store", "client", "replica", "common"));
 
     /** The parts of the transport and the client that the node may use. Its I/O threads also read the sockets of peers. */

@@ -45,6 +45,7 @@ final class SimAdminRequests implements AdminRequests {
     private final Lots random;
     private final Endpoints endpoints;
     private final BooleanSupplier isInterrupted;
+    private Optional<URI> leader = Optional.empty();
 
     SimAdminRequests(LifecycleRun run, SimJvm jvm, Lots random, List<URI> nodes, BooleanSupplier isInterrupted) {
         this(run, jvm, random, new Endpoints(nodes), isInterrupted);
@@ -70,11 +71,20 @@ final class SimAdminRequests implements AdminRequests {
     }
 
     @Override
+    public Optional<URI> leader() {
+        return leader;
+    }
+
+    @Override
+    public void setLeader(URI node) {
+        leader = Optional.of(node);
+    }
+
+    @Override
     public CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline) {
         long timeoutNanos = deadline.left().toNanos();
-        return inThread(() -> repeat(request, timeoutNanos, () -> endpoints
-                .leader()
-                .orElseGet(() -> random.oneOf(endpoints.withOtherNodes()))));
+        return inThread(() ->
+                repeat(request, timeoutNanos, () -> leader.orElseGet(() -> random.oneOf(endpoints.withOtherNodes()))));
     }
 
     @Override
@@ -96,7 +106,7 @@ final class SimAdminRequests implements AdminRequests {
             if (response.isFromNode()) {
                 return response;
             }
-            endpoints.forget(node);
+            leader = leader.filter(known -> !known.equals(node));
             endpoints.add(response.otherNodes());
             Optional<NodeResponse.Problem> problem = response.problem();
             if (response.code().equals("no-group")) {

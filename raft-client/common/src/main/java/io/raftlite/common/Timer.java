@@ -68,6 +68,18 @@ public final class Timer {
         return scheduler.scheduleWithFixedDelay(task, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
     }
 
+    /** Runs a task after a delay, and then periodically until it is canceled, also if it fails for lack of memory or threads. */
+    public Future<?> every(Duration delay, Duration period, Runnable task) {
+        Runnable surviving = () -> {
+            try {
+                task.run();
+            } catch (OutOfMemoryError passing) {
+                // Logging would need memory too, and an error from here would end the repetition.
+            }
+        };
+        return scheduler.scheduleWithFixedDelay(surviving, delay.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     /** Completes a future on {@code executor} if it is still open after {@code limit}; returns that future. */
     public <T> CompletableFuture<T> completeAfter(
             Duration limit, CompletableFuture<T> open, Supplier<T> value, Executor executor) {

@@ -113,7 +113,7 @@ public final class StatusCollector {
                 .learn(NodeStatuses.unremoved(status).stream()
                         .map(NodeStatus::url)
                         .toList());
-        status.leader().filter(NodeStatus::reachable).map(NodeStatus::url).ifPresent(cluster.endpoints()::setLeader);
+        status.leader().filter(NodeStatus::reachable).map(NodeStatus::url).ifPresent(cluster::setLeader);
         return status;
     }
 

@@ -5,7 +5,8 @@
  *   {@link ClientRequest}      a request; {@link NodeResponse} and {@link HttpFailure} say how it has ended
  *   {@link RetryPolicy}        the step that calls, transfers and watches take after a failed attempt
  *   {@link HttpCaller}         has the connections and the threads of a client
- *   {@link Endpoints}          the addresses of the nodes, and which of them leads
+ *   {@link Endpoints}          the addresses of the nodes
+ *   {@link NodeHealth}         whether a port responds, and its probe
  *   {@link MemberRoutes}       reaches a member at its own address, or through an endpoint that forwards
  *   {@link ClientSecurity}     certificates and tokens
  *   {@link KnownIncarnation}   the cluster incarnation of a session or a position

@@ -105,16 +105,17 @@ class BatchCallerTest {
     void a_closed_client_does_not_make_its_group_forget_the_leader() {
         Duration limit = Duration.ofMinutes(1);
         Endpoints endpoints = new Endpoints(List.of(node.url()));
-        endpoints.setLeader(node.url());
         node.on(BATCH, ALONE);
 
         try (HttpCaller caller = new HttpCaller(limit, endpoints, FakeNode.noSecurity())) {
+            NodeOrder order = new NodeOrder(endpoints, caller.routes());
+            order.prefer(NodeOrder.Purpose.LEADER, node.url());
             BatchCaller group = new BatchCaller(caller);
             BatchCaller handle = group.handle(endpoints);
             List<CompletableFuture<NodeResponse>> results = Stream.of(group, handle)
                     .map(batches -> new LeaderRequest(
                                     batches,
-                                    endpoints,
+                                    order,
                                     ClientRequest.command("SET k=v"),
                                     Deadline.in(limit),
                                     limit,
@@ -125,7 +126,7 @@ class BatchCallerTest {
             gate.countDown();
 
             assertThatThrownBy(results.get(1)::join).hasMessageContaining("closed; nothing was done");
-            assertThat(endpoints.leader()).contains(node.url());
+            assertThat(order.leader()).contains(node.url());
         }
     }
 
@@ -279,8 +280,14 @@ class BatchCallerTest {
             for (int i = 0; i < 3; i++) {
                 ClientRequest command = ClientRequest.command("SET k=" + i).of(new KnownIncarnation("disk" + i));
                 Deadline deadline = Deadline.in(attemptTimeout);
-                responses.add(
-                        new LeaderRequest(batches, endpoints, command, deadline, attemptTimeout, unused -> {}).begin());
+                responses.add(new LeaderRequest(
+                                batches,
+                                new NodeOrder(endpoints, caller.routes()),
+                                command,
+                                deadline,
+                                attemptTimeout,
+                                unused -> {})
+                        .begin());
             }
             gate.countDown();
             responses.forEach(CompletableFuture::join);
@@ -347,8 +354,14 @@ class BatchCallerTest {
             for (int i = 0; i < 3; i++) {
                 Deadline late = Deadline.in(Duration.ofSeconds(20));
                 ClientRequest command = ClientRequest.command("SET k=" + i);
-                responses.add(
-                        new LeaderRequest(batches, endpoints, command, late, attemptTimeout, unused -> {}).begin());
+                responses.add(new LeaderRequest(
+                                batches,
+                                new NodeOrder(endpoints, caller.routes()),
+                                command,
+                                late,
+                                attemptTimeout,
+                                unused -> {})
+                        .begin());
             }
             gate.countDown();
             responses.forEach(CompletableFuture::join);

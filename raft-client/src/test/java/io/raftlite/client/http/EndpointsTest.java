@@ -16,10 +16,8 @@ class EndpointsTest {
         Endpoints endpoints = new Endpoints(List.of(PLAIN));
 
         endpoints.learn(List.of(ENCRYPTED, OTHER));
-        endpoints.setLeader(ENCRYPTED);
 
         assertThat(endpoints.all()).containsExactly(PLAIN, OTHER);
-        assertThat(endpoints.leader()).isEmpty();
     }
 
     @Test
@@ -27,9 +25,7 @@ class EndpointsTest {
         Endpoints endpoints = new Endpoints(List.of(PLAIN, ENCRYPTED));
 
         endpoints.learn(List.of(OTHER, URI.create("https://four:5000")));
-        endpoints.setLeader(ENCRYPTED);
 
         assertThat(endpoints.all()).containsExactly(PLAIN, ENCRYPTED, OTHER, URI.create("https://four:5000"));
-        assertThat(endpoints.leader()).contains(ENCRYPTED);
     }
 }
