@@ -42,6 +42,9 @@ record Mutant(
         ENGINE,
         /** The simulation of groups that are created, moved and deleted. */
         LIFECYCLE,
+        /** The simulation of the client; the scope of the mutant names a plan to try first. */
+        CLIENT,
+
         /** Exploration of the bootstrap rule, in the scope that the mutant names. */
         BOOTSTRAP
     }

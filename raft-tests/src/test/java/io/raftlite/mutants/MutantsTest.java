@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.explore.Scopes;
 import io.raftlite.explore.bootstrap.BootstrapScope;
 import io.raftlite.explore.bootstrap.BootstrapScopes;
+import io.raftlite.sim.ClientSeedRunner;
 import io.raftlite.sim.DiskRaceSeedRunner;
 import io.raftlite.sim.EngineSeedRunner;
 import io.raftlite.sim.LifecycleSeedRunner;
@@ -147,6 +148,7 @@ class MutantsTest {
                         List.of(() -> runSeeds(
                                 mutant, "store", seed -> search.apply(ViolationSearch.STORE_SEED, seed), start));
                     case LIFECYCLE -> List.of(() -> runLifecycle(mutant, new LifecycleSeedRunner(mutated), start));
+                    case CLIENT -> List.of(() -> runClients(mutant, new ClientSeedRunner(mutated), start));
                     case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
                     case STORAGE_CONTRACT -> List.of(() -> checkStorage(mutant, search, start));
@@ -203,6 +205,18 @@ class MutantsTest {
             String violation = search.run(seed, 0).violation();
             if (!violation.isEmpty()) {
                 return Optional.of(caught(mutant, violation, "lifecycle, seed " + seed, start));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Detection> runClients(Mutant mutant, ClientSeedRunner search, long start) {
+        Stream<String> known = Stream.of(mutant.scope()).filter(plan -> !plan.isEmpty());
+        for (String plan : Stream.concat(known, LongStream.rangeClosed(1, SEEDS).mapToObj(Long::toString))
+                .toList()) {
+            String violation = search.run(plan, 0).violation();
+            if (!violation.isEmpty()) {
+                return Optional.of(caught(mutant, violation, "client, seed " + plan, start));
             }
         }
         return Optional.empty();

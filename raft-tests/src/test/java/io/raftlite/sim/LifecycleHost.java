@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A machine of a {@link LifecycleRun}, with a service manager that restarts its {@link LifecycleProgram}. */
-final class LifecycleHost implements SimMachine {
+final class LifecycleHost implements SimNode {
     private static final long MICRO = 1_000;
     private static final Pattern CHECKED_FILES = Pattern.compile(
             "/data(/shared-log|/groups/\\w+)?/(identity|group|needs-shared-log-.*|wal-.*\\.log|snapshot-.*\\.snap)");
@@ -734,7 +734,8 @@ final class LifecycleHost implements SimMachine {
         return run.eventQueue().now();
     }
 
-    Links createLinks(String name, Duration electionTimeout) {
+    @Override
+    public Links createLinks(String name, Duration electionTimeout) {
         SimJvm own = SimJvm.current();
         SimulatedLinks created =
                 new SimulatedLinks(name, electionTimeout, run.sockets().of(this, own));
@@ -742,7 +743,8 @@ final class LifecycleHost implements SimMachine {
         return created.links();
     }
 
-    void listen(HttpHandler port) {
+    @Override
+    public void listen(HttpHandler port) {
         if (!SimJvm.current().hasEnded()) {
             handler = port;
             listeningSinceNanos = now();
@@ -780,8 +782,8 @@ final class LifecycleHost implements SimMachine {
         }
     }
 
-    /** Records that the catalog has applied a command of a process. */
-    void acknowledged(SimJvm sender, CatalogCommand command) {
+    @Override
+    public void acknowledged(SimJvm sender, CatalogCommand command) {
         if (!sender.hasEnded()) {
             acknowledged.add(command);
         }
@@ -832,7 +834,8 @@ final class LifecycleHost implements SimMachine {
         return volume;
     }
 
-    MemoryVolume.Sizes sizes() {
+    @Override
+    public MemoryVolume.Sizes sizes() {
         return run.settings().sizes();
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * What the production code gets instead of a thread pool. It starts no thread: each task becomes an event of the {@link
  * SimJvm} that has added it. So the nodes of a run can share a pool that is a static field.
  */
-public final class SimExecutor extends ScheduledThreadPoolExecutor {
+public class SimExecutor extends ScheduledThreadPoolExecutor {
     private final boolean isSerial;
     private String name;
     private boolean isShutDown;

@@ -183,7 +183,7 @@ final class SimHttp {
                 .build();
     }
 
-    private static Message message(Request request) throws IOException {
+    static Message message(Request request) throws IOException {
         Buffer body = new Buffer();
         Headers.Builder headers = request.headers().newBuilder();
         if (request.body() != null) {

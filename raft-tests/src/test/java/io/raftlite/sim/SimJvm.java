@@ -93,6 +93,13 @@ final class SimJvm {
         return cause;
     }
 
+    /** Lets the machine switch threads. A checker may take a monitor outside of any process. */
+    static void beforeMonitor() {
+        if (current != null && !current.hasEnded) {
+            current.host.beforeMonitor();
+        }
+    }
+
     static long nanoTime() {
         return current().host.clock().nanoTime();
     }

@@ -42,6 +42,9 @@ interface SimMachine {
         return false;
     }
 
+    /** Called before a thread of the process takes a monitor; may block, so that other threads run. */
+    default void beforeMonitor() {}
+
     /** Called after each event of the process. */
     default void afterEvent() {}
 }

@@ -1,0 +1,121 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.FaultContext.MILLI;
+
+import io.raftlite.NodeId;
+import io.raftlite.http.SimulatedLinks;
+import io.raftlite.protocol.ErrorCodes;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A machine with a process that uses the shipped client. When the process closes its client, it connects another one. */
+final class ClientHost extends ProcessHost {
+    /** The manual allows a clock to lose a twentieth against the leader's. */
+    private static final long MAX_SLOW_PPM = 45_000;
+
+    private final ClientLosses losses;
+    private final CostChecker cost;
+    private final double switches;
+    private ClientProgram program;
+    private int programs;
+    private long pauses;
+    private long gaps;
+    private boolean hasLostResult;
+
+    ClientHost(NodeId id, ClientRun run) {
+        super(id, run);
+        this.losses = new ClientLosses(this);
+        this.cost = new CostChecker(this);
+        this.switches = random.oneOf(List.of(0.0, 0.002, 0.01));
+        clock().drift(-random.oneOf(List.of(0L, MAX_SLOW_PPM)));
+    }
+
+    @Override
+    void runProgram() {
+        program = new ClientProgram(this, id().value() + ++programs, programs == 1);
+        program.start();
+    }
+
+    /** Closes the client from another thread, whatever its threads do, and connects the next one. */
+    void reconnect() {
+        ClientProgram old = program;
+        if (jvm() != null && old != null && old.isWorking()) {
+            jvm().enterIn(0, () -> {
+                old.close();
+                if (run.hasFaults()) {
+                    runProgram();
+                }
+            });
+        }
+    }
+
+    @Override
+    void pause(long nanos) {
+        pauses++;
+        super.pause(nanos);
+    }
+
+    /** Returns how often the process was paused. */
+    long pauses() {
+        return pauses;
+    }
+
+    /** Notes what the cluster says to this client. */
+    void receives(String response) {
+        gaps += response.contains(ErrorCodes.HISTORY_GONE) ? 1 : 0;
+        hasLostResult |= Stream.of(ErrorCodes.RESTORED, ErrorCodes.SESSION_EXPIRED, ErrorCodes.ALREADY_SEEN)
+                .anyMatch(code -> response.contains("\"code\":\"" + code + "\""));
+    }
+
+    /** Returns how often a node has said that it lacks the changes that a watch needs. */
+    long gaps() {
+        return gaps;
+    }
+
+    /** Returns whether the cluster has said that it has forgotten the result of a request. */
+    boolean hasLostResult() {
+        return hasLostResult;
+    }
+
+    ClientProgram program() {
+        return program;
+    }
+
+    ClientLosses losses() {
+        return losses;
+    }
+
+    CostChecker cost() {
+        return cost;
+    }
+
+    @Override
+    public void beforeMonitor() {
+        if (switches > 0 && random.happens(switches) && !holdsLockOfJdk()) {
+            run.count(ClientSituation.THREAD_SWITCHED, true);
+            SimJvm.current().sleep(random.between(0, random.happens(0.1) ? 30 * MILLI : 2 * MILLI));
+        }
+    }
+
+    /** Another carrier would really block on such a lock. */
+    private static boolean holdsLockOfJdk() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("ConcurrentHashMap")
+                        || frame.getMethodName().equals("<clinit>")));
+    }
+
+    @Override
+    public boolean isDiskStalled() {
+        return false;
+    }
+
+    @Override
+    public boolean isListening() {
+        return false;
+    }
+
+    @Override
+    public SimulatedLinks links() {
+        throw new UnsupportedOperationException("a client has no links");
+    }
+}

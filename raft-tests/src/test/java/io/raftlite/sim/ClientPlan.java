@@ -1,0 +1,93 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The choices of one {@link ClientRun}.
+ *
+ * @param isMild whether one fault comes at a time, a majority always works, and losses are rare, so that progress is judged throughout
+ * @param hasGroups whether the nodes run two stores and a {@link SimRegister}, instead of one store
+ * @param share the probability with which a client has each activity
+ */
+record ClientPlan(
+        long seed,
+        boolean isMild,
+        int nodes,
+        int clients,
+        Access access,
+        boolean hasGroups,
+        long snapshotBytes,
+        double share,
+        List<Strike> strikes) {
+
+    /** How clients reach the nodes. */
+    enum Access {
+        ALL_ENDPOINTS,
+        ONE_ENDPOINT,
+
+        /** The endpoint is a balancer, and the members' own addresses work too. */
+        BALANCER,
+
+        /** The endpoint is a balancer, and a firewall swallows what is sent to the members. */
+        FIREWALL,
+
+        /** The endpoint is a balancer, and the clients use {@code onlyEndpoints}. */
+        ONLY_BALANCER;
+
+        boolean hasBalancer() {
+            return this != ALL_ENDPOINTS && this != ONE_ENDPOINT;
+        }
+    }
+
+    /** @param pauseNanos the time from its end to the next one */
+    record Strike(ClientFault fault, boolean hitsLeader, long nanos, long pauseNanos) {}
+
+    /** Even seeds are mild. */
+    static ClientPlan of(long seed) {
+        Lots random = new Lots(seed, "plan");
+        boolean isMild = seed % 2 == 0;
+        List<Strike> strikes = Stream.generate(() -> strike(random, isMild))
+                .limit(isMild ? 2 : 4)
+                .toList();
+        boolean removes = strikes.stream().anyMatch(strike -> strike.fault == ClientFault.REMOVE);
+        return new ClientPlan(
+                seed,
+                isMild,
+                removes ? 4 : 3,
+                (int) random.between(2, 3),
+                random.happens(0.3) ? Access.ALL_ENDPOINTS : random.oneOf(List.of(Access.values())),
+                random.happens(0.25),
+                random.oneOf(List.of(4L << 10, 1L << 20)),
+                random.oneOf(List.of(0.3, 0.6, 0.9)),
+                strikes);
+    }
+
+    private static Strike strike(Lots random, boolean isMild) {
+        ClientFault fault = random.happens(0.15)
+                ? ClientFault.HANG
+                : random.oneOf(Stream.of(ClientFault.values())
+                        .filter(one -> one.isMild() || !isMild)
+                        .toList());
+        // Half of the faults outlast the default TTL.
+        long nanos =
+                random.happens(0.5) ? random.between(16 * SECOND, 22 * SECOND) : random.between(SECOND, 12 * SECOND);
+        return new Strike(fault, random.happens(0.5), nanos, isMild ? 10 * SECOND : random.between(0, 5 * SECOND));
+    }
+
+    /** Returns a short run with one fault, in which two clients have every activity. */
+    static ClientPlan scripted(long seed, Access access, ClientFault fault, boolean hitsLeader) {
+        return new ClientPlan(
+                seed,
+                fault.isMild(),
+                fault == ClientFault.REMOVE ? 4 : 3,
+                2,
+                access,
+                false,
+                4L << 10,
+                1,
+                List.of(new Strike(fault, hitsLeader, 18 * SECOND, 0)));
+    }
+}

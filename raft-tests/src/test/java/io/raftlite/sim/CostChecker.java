@@ -1,0 +1,54 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** Limits what one process asks of the nodes, in an outage too. Its program makes about five calls a second, on up to 15 threads. */
+final class CostChecker {
+    private static final long WINDOW_NANOS = 10 * SECOND;
+
+    /** In a window, in any run. Failed attempts to connect count too, and a write on a batch stream counts as a request. */
+    private static final int MAX_IN_AN_OUTAGE = 1_200;
+
+    // In a window of a mild run.
+    private static final int MAX_CONNECTIONS = 150;
+    private static final int MAX_REQUESTS = 400;
+
+    private final ClientHost host;
+    private final Deque<Long> connections = new ArrayDeque<>();
+    private final Deque<Long> requests = new ArrayDeque<>();
+    private long lastNanos;
+
+    CostChecker(ClientHost host) {
+        this.host = host;
+    }
+
+    void connects() {
+        add(connections, MAX_CONNECTIONS, "connections");
+    }
+
+    void sends() {
+        add(requests, MAX_REQUESTS, "requests");
+    }
+
+    private void add(Deque<Long> times, int mildLimit, String what) {
+        boolean isMild = host.run.plan().isMild();
+        int limit = isMild ? mildLimit : MAX_IN_AN_OUTAGE;
+        lastNanos = host.run.now();
+        times.add(lastNanos);
+        times.removeIf(nanos -> nanos < lastNanos - WINDOW_NANOS);
+        host.run.peak("most " + what + " in ten seconds" + (isMild ? " of a mild run" : ""), times.size());
+        host.run.require(
+                ClientRule.COST, times.size() <= limit, () -> "a client makes too many " + what + ": " + host.id());
+    }
+
+    void requireQuietSince(long nanos) {
+        host.run.require(
+                ClientRule.COST,
+                lastNanos < nanos,
+                () -> "a client that has released everything is not quiet: " + host.id());
+        host.run.count(ClientSituation.CLIENT_FELL_QUIET, true);
+    }
+}

@@ -1,0 +1,40 @@
+package io.raftlite.sim;
+
+import io.raftlite.NodeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import okhttp3.Request;
+
+/**
+ * A TCP load balancer without health checks. It skips a node that refuses the connection, but not one that hangs. It gives each kind
+ * of request of a client a healthy node within three connections, if there is one.
+ */
+final class SimBalancer {
+    static final NodeId ID = NodeId.of("LB");
+
+    private static final int MAX_BAD_IN_A_ROW = 2;
+
+    private final ClientRun run;
+    private final Lots random;
+    private final Map<String, Integer> badInARow = new HashMap<>();
+
+    SimBalancer(ClientRun run, Lots random) {
+        this.run = run;
+        this.random = random;
+    }
+
+    StoreHost choose(NodeId client, Request request) {
+        List<StoreHost> accepting = run.nodes().stream()
+                .filter(node -> node.isListening() || node.isOff())
+                .toList();
+        List<StoreHost> healthy =
+                accepting.stream().filter(run.nemesis()::isHealthy).toList();
+        String kind = client + " " + request.url().encodedPath().replaceAll("[0-9a-f-]{2,}$", "");
+        boolean mustBeHealthy = badInARow.getOrDefault(kind, 0) >= MAX_BAD_IN_A_ROW && !healthy.isEmpty();
+        StoreHost chosen = random.oneOf(mustBeHealthy ? healthy : accepting.isEmpty() ? run.nodes() : accepting);
+        badInARow.put(kind, healthy.contains(chosen) ? 0 : badInARow.getOrDefault(kind, 0) + 1);
+        run.count(ClientSituation.BALANCER_CHOSE_A_BAD_NODE, !healthy.contains(chosen));
+        return chosen;
+    }
+}

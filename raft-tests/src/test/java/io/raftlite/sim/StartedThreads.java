@@ -1,0 +1,56 @@
+package io.raftlite.sim;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** The threads that the processes of a run have started. Each runs as a task on a carrier of {@link SimThreads}. */
+final class StartedThreads {
+    private final Set<Thread> alive = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Thread, Thread> carriers = new IdentityHashMap<>();
+    private final Map<Thread, Thread> byCarrier = new IdentityHashMap<>();
+
+    /** The threads that were interrupted before they got a carrier. */
+    private final Set<Thread> interrupted = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    void start(Thread thread) {
+        alive.add(thread);
+        SimJvm jvm = SimJvm.current();
+        jvm.enterIn(jvm.host().threadNanos(), () -> run(thread));
+    }
+
+    @SuppressWarnings("DoNotCall") // The carrier stands in for the thread.
+    private void run(Thread thread) {
+        Thread carrier = Thread.currentThread();
+        carriers.put(thread, carrier);
+        byCarrier.put(carrier, thread);
+        SimThreads.interrupt(carrier, interrupted.remove(thread));
+        try {
+            thread.run();
+        } finally {
+            alive.remove(thread);
+            byCarrier.remove(carriers.remove(thread));
+        }
+    }
+
+    /** Returns the started thread that calls this, or else the carrier, which stands for a thread of a pool. */
+    Thread current() {
+        return byCarrier.getOrDefault(Thread.currentThread(), Thread.currentThread());
+    }
+
+    boolean isAlive(Thread thread) {
+        return alive.contains(thread);
+    }
+
+    void interrupt(Thread thread) {
+        if (alive.contains(thread) && !carriers.containsKey(thread)) {
+            interrupted.add(thread);
+        }
+        SimThreads.interrupt(carriers.getOrDefault(thread, thread), true);
+    }
+
+    boolean isInterrupted(Thread thread) {
+        return interrupted.contains(thread) || SimThreads.isInterrupted(carriers.getOrDefault(thread, thread));
+    }
+}
