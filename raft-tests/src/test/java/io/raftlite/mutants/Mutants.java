@@ -22,6 +22,7 @@ final class Mutants {
                         StoreMutants.all(),
                         EngineMutants.all(),
                         LifecycleMutants.all(),
+                        ClientMutants.all(),
                         BootstrapMutants.all())
                 .flatMap(List::stream)
                 .toList();

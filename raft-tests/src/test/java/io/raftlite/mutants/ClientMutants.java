@@ -1,0 +1,147 @@
+package io.raftlite.mutants;
+
+import java.util.List;
+
+/** Faults in the client, and in the leases and subscriptions of a node; chosen without knowing the checks. */
+final class ClientMutants {
+    private static final String ONCE = "a write is done once, and \"nothing was done\" is true";
+    private static final String HELD = "nothing is held after its lease has expired";
+    private static final String TOKENS = "the tokens of a lock rise";
+    private static final String QUEUES = "a queue empties when its users are gone";
+    private static final String WATCHES = "a watch gets each change once, and caches converge";
+    private static final String LEASES = "no default lease is lost while a majority works";
+    private static final String TIME = "calls recover, and end by their timeout";
+    private static final String BOUNDED = "the requests of a client are bounded";
+    private static final String QUIET = "a client that has released everything falls quiet";
+
+    private ClientMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                fault(
+                        "a close after a lost response says that nothing was done",
+                        "client/calls/LeaderRequest.java",
+                        "unknownReason.isEmpty() || error instanceof No",
+                        "unknownReason.isEmpty() || error instanceof No || error instanceof Unavailable",
+                        ONCE),
+                fault(
+                        "the batches of a broken stream count as not sent",
+                        "client/batch/BatchStream.java",
+                        "new HttpFailure(cause, true)",
+                        "new HttpFailure(cause, cause instanceof InterruptedIOException)",
+                        ONCE),
+                fault(
+                        "a write with an unknown outcome is queued again in its session",
+                        "client/calls/SessionWriter.java",
+                        "isExpired && cause instanceof Refused;",
+                        "(isExpired && cause instanceof Refused) || cause instanceof OutcomeUnknown;",
+                        ONCE),
+                fault(
+                        "a renewal counts from its response",
+                        "client/LeaseRenewer.java",
+                        "lease.renewed(begun);\n",
+                        "lease.renewed(now);\n",
+                        HELD),
+                fault(
+                        "a lease is alive until the timer reports its loss",
+                        "client/Lease.java",
+                        "state.isAlive(System.nanoTime())",
+                        "state.isOpen()",
+                        HELD),
+                fault(
+                        "a renewal joins an entry that was submitted already",
+                        "node/store/RenewalCollector.java",
+                        "open = batch.equals(open) ? null : open;",
+                        "batch.result.whenComplete((done, failed) -> { synchronized (this) {"
+                                + " open = batch.equals(open) ? null : open; } });",
+                        HELD),
+                fault(
+                        "a repeated request for a lock is told that it is the first",
+                        "node/store/LockHandlers.java",
+                        "isFirst && !applied.replayed()",
+                        "isFirst || applied.replayed()",
+                        TOKENS),
+                fault(
+                        "each request for a place has a new idempotency key",
+                        "client/PlaceRequests.java",
+                        "if (keyed == null) {",
+                        "if (true) {",
+                        QUEUES),
+                fault(
+                        "of the leases that end at the same time, only one expires",
+                        "node/kv/Leases.java",
+                        ".thenComparingLong(Lease::id)",
+                        "",
+                        QUEUES),
+                fault(
+                        "the progress of a stream moves a watch that the node has not added yet",
+                        "client/WatchStream.java",
+                        "feed == null || unconfirmed.contains(number)",
+                        "feed == null",
+                        WATCHES),
+                fault(
+                        "a change that the first read has seen is reported again",
+                        "client/WatchedKeys.java",
+                        "last.version >= index",
+                        "last.version > index",
+                        WATCHES),
+                fault(
+                        "the read after a gap reports no deletions",
+                        "client/WatchedKeys.java",
+                        "known.keySet().stream()",
+                        "found.keySet().stream()",
+                        WATCHES),
+                fault(
+                        "the history hides the gap that a snapshot leaves",
+                        "node/store/ChangeHistory.java",
+                        "new Page(index, budget.nextPage()",
+                        "new Page(lastChange, budget.nextPage()",
+                        WATCHES),
+                fault(
+                        "a resumed watch skips what was published while it was away",
+                        "node/store/Watches.java",
+                        "fallBehind(watcher, from);",
+                        "fallBehind(watcher, Math.max(from, publishedIndex));",
+                        WATCHES),
+                fault(
+                        "a renewal is hedged only once",
+                        "client/LeaseRequests.java",
+                        "hedge(deadline, delay, ended, send);",
+                        "",
+                        LEASES),
+                fault(
+                        "no session is opened after one could not be opened",
+                        "client/calls/SessionWriter.java",
+                        "isOpening = false;",
+                        "isOpening = reason != null;",
+                        TIME),
+                fault(
+                        "the last attempt of a call ignores the time that is left",
+                        "client/http/ClientRequest.java",
+                        "isOnce() ? left : Durations.min(left, usual)",
+                        "isOnce() ? left : usual",
+                        TIME),
+                fault(
+                        "the pause between rounds of attempts is in the wrong unit",
+                        "client/calls/LeaderRequest.java",
+                        "later(TimeUnit.MILLISECONDS.toNanos(millis),",
+                        "later(millis,",
+                        BOUNDED),
+                fault(
+                        "a wait for a permit leaves its watch open if that begins late",
+                        "client/recipes/Permit.java",
+                        "var unused = watch.thenAccept(Watch::close);",
+                        "if (watch.isDone()) { var unused = watch.thenAccept(Watch::close); }",
+                        QUIET),
+                fault(
+                        "a registration keeps the new lease of a failed write",
+                        "client/recipes/Registration.java",
+                        "if (!isOwner) {",
+                        "if (!isOwner && isDropped) {",
+                        QUIET));
+    }
+
+    private static Mutant fault(String name, String file, String old, String replacement, String breaks) {
+        return new Mutant(name, file, old, replacement, breaks, Mutant.Finder.CLIENT, "");
+    }
+}
