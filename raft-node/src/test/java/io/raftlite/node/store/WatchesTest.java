@@ -2,6 +2,7 @@ package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
@@ -11,13 +12,17 @@ import io.undertow.util.SameThreadExecutor;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.reflect.Field;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -129,6 +134,34 @@ class WatchesTest {
         }
     }
 
+    @Test
+    void a_subscription_outlasts_the_hour_after_which_a_single_watch_ends() throws Exception {
+        Watches often = new Watches(node.node(), node.machine().history(), this::read, new WatchBudget(100_000), 1_000);
+        BlockingQueue<ServerSentEventStream> streams = new LinkedBlockingQueue<>();
+        Undertow server = serve(streams::add);
+        try (Socket first = request(server);
+                Socket second = request(server)) {
+            assertThat(List.of(first, second)).allMatch(Socket::isConnected);
+            ServerSentEventStream subscription = aged(streams.take());
+            ServerSentEventStream single = aged(streams.take());
+
+            often.open(subscription, /* isSubscription= */ true);
+            often.open(single, /* isSubscription= */ false);
+
+            Awaitility.await().atMost(60, TimeUnit.SECONDS).until(single::isOver);
+            assertThat(subscription).hasFieldOrPropertyWithValue("isLast", false);
+        } finally {
+            server.stop();
+        }
+    }
+
+    private static ServerSentEventStream aged(ServerSentEventStream stream) throws ReflectiveOperationException {
+        Field begun = ServerSentEventStream.class.getDeclaredField("begunNanos");
+        begun.setAccessible(true);
+        begun.setLong(stream, System.nanoTime() - TimeUnit.HOURS.toNanos(2));
+        return stream;
+    }
+
     private static long nextId(BufferedReader response) throws IOException {
         String line = response.readLine();
         while (!line.startsWith("id: ")) {
@@ -139,8 +172,11 @@ class WatchesTest {
 
     /** Starts a server that responds to every request with the changes of a key. */
     private static Undertow serve(Watches watches, String key) {
-        ApiResponse response =
-                ServerSentEventStream.response(client -> watches.add(client, new WatchScope(key, false), 1, false));
+        return serve(client -> watches.add(client, new WatchScope(key, false), 1, false));
+    }
+
+    private static Undertow serve(Consumer<ServerSentEventStream> begin) {
+        ApiResponse response = ServerSentEventStream.response(begin);
         ApiResponse.Endless body = (ApiResponse.Endless) response.stream().orElseThrow();
         Undertow server = Undertow.builder()
                 .addHttpListener(0, "localhost")
