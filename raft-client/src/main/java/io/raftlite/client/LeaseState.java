@@ -46,6 +46,9 @@ final class LeaseState {
     /** The users that have not closed it. One that has lost it may still work under it. */
     int holders;
 
+    /** The places that are not removed yet. A lock closes its lease before its place. */
+    int places;
+
     /** The client that uses it, or has used it last. */
     volatile LeaseOwner owner;
 
@@ -142,6 +145,11 @@ final class LeaseState {
     synchronized long nextNanos(long nowNanos) {
         long untilEnd = endNanos - nowNanos;
         return isRenewing ? untilEnd : Math.min(dueNanos - nowNanos, untilEnd);
+    }
+
+    /** Returns whether nothing of its owner depends on it, so that another handle may take it. */
+    boolean isFree() {
+        return holders == 0 && places == 0;
     }
 
     void usedUntil(long nowNanos) {

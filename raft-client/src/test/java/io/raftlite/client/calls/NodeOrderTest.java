@@ -41,7 +41,7 @@ class NodeOrderTest {
     @EnumSource(Purpose.class)
     void nodes_that_have_failed_or_refused_come_after_the_others(Purpose purpose) {
         health(0).onFailure(new ConnectException());
-        order.onRefused(nodes.get(1));
+        order.onFailed(nodes.get(1));
 
         assertThat(order.of(purpose).subList(2, 4)).containsExactlyInAnyOrder(nodes.get(0), nodes.get(1));
     }
@@ -49,7 +49,7 @@ class NodeOrderTest {
     @Test
     void a_silent_node_comes_last_until_any_connection_has_a_response() {
         health(0).onSent();
-        order.onRefused(nodes.get(1));
+        order.onFailed(nodes.get(1));
         assertThat(order.of(Purpose.RENEWAL)).endsWith(nodes.get(1), nodes.get(0));
 
         health(0).onResponse();
@@ -66,7 +66,19 @@ class NodeOrderTest {
         health(0).onSent();
         order.onFailed(nodes.get(1));
 
-        assertThat(ofGroup).filteredOn(other::works).isEqualTo(ofGroup.subList(1, 4));
+        assertThat(ofGroup)
+                .filteredOn(node -> other.works(Purpose.LEADER, node))
+                .isEqualTo(ofGroup.subList(1, 4));
+    }
+
+    @Test
+    void a_node_that_serves_reads_is_still_avoided_after_it_has_refused_a_watch() {
+        order.onWatchRefused(nodes.get(0));
+
+        order.onServed(Purpose.STALE_READ, nodes.get(0));
+
+        assertThat(order.of(Purpose.WATCH)).endsWith(nodes.get(0));
+        assertThat(order.of(Purpose.LEADER)).startsWith(nodes.get(0));
     }
 
     @Test

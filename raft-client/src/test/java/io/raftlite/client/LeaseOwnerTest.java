@@ -1,0 +1,110 @@
+package io.raftlite.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.client.FakeNode.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The shared leases of the handles of one group. */
+class LeaseOwnerTest {
+    private static final String LEASES = "/groups/jobs/api/v1/leases";
+    private static final Duration TTL = Duration.ofHours(1);
+
+    private final FakeNode node = new FakeNode().on(LEASES, new Response(200, "{\"lease\":\"x\",\"index\":4}"));
+    private final RaftClient client = RaftClient.connect(List.of(node.url()));
+
+    @AfterEach
+    void close() {
+        client.close();
+        node.close();
+    }
+
+    private static Lease open(RaftClient handle) {
+        return handle.sharedLease(TTL).opened().join();
+    }
+
+    @Test
+    void a_lease_without_a_holder_passes_to_the_next_handle() {
+        for (int i = 0; i < 10; i++) {
+            try (RaftClient handle = client.group("jobs")) {
+                open(handle).close();
+            }
+        }
+
+        assertThat(node.received(LEASES)).hasSize(1);
+    }
+
+    @Test
+    void a_closed_handle_loses_only_the_lease_that_it_holds() {
+        RaftClient first = client.group("jobs");
+        Lease ofFirst = open(first);
+        Lease ofSecond = open(client.group("jobs"));
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        ofFirst.onLost(() -> lost.complete(null));
+
+        first.close();
+
+        assertThat(lost).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(ofSecond.isAlive()).isTrue();
+        assertThat(open(client.group("jobs")).id()).isNotIn(ofFirst.id(), ofSecond.id());
+    }
+
+    @Test
+    void a_handle_does_not_end_a_lease_that_it_has_passed_on() {
+        RaftClient first = client.group("jobs");
+        Lease earlier = open(first);
+        earlier.close();
+        Lease passed = open(client.group("jobs"));
+
+        first.end();
+
+        assertThat(passed.id()).isEqualTo(earlier.id());
+        assertThat(passed.isAlive()).isTrue();
+        assertThat(node.received(LEASES)).extracting(FakeNode.Received::method).containsExactly("POST");
+    }
+
+    @Test
+    void a_lease_stays_with_its_handle_while_a_release_is_in_flight() throws InterruptedException {
+        node.on("/groups/jobs/api/v1/locks/a", new Response(200, "{\"held\":true,\"token\":41}"))
+                .silentFor("/groups/jobs/api/v1/locks/a/41");
+        RaftClient first = client.group("jobs");
+        Lease lease = open(first);
+        Place place = first.takePlace("a", "", lease, TTL);
+        place.first().join();
+        lease.close();
+        var unused = place.closeAsync();
+        node.awaitSilenced();
+
+        assertThat(open(client.group("jobs")).id()).isNotEqualTo(lease.id());
+    }
+
+    @Test
+    void a_handle_works_after_the_one_that_it_came_from_is_closed() {
+        RaftClient first = client.group("jobs");
+        open(first).close();
+        RaftClient second = first.group("jobs");
+
+        first.close();
+
+        assertThat(open(second).isAlive()).isTrue();
+    }
+
+    @Test
+    void the_client_ends_the_leases_of_its_groups_at_exit_also_those_without_a_holder() {
+        Lease held = open(client.group("jobs"));
+        Lease released = open(client.group("jobs"));
+        released.close();
+
+        client.end();
+
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(node.received(LEASES + "/"))
+                .extracting(FakeNode.Received::pathAndQuery)
+                .anyMatch(path -> path.contains(held.id()))
+                .anyMatch(path -> path.contains(released.id())));
+    }
+}
