@@ -4,6 +4,7 @@ import static io.raftlite.sim.FaultContext.MILLI;
 
 import io.raftlite.NodeId;
 import io.raftlite.http.SimulatedLinks;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,6 +59,13 @@ final class ClientHost extends ProcessHost {
     /** Returns how often the process was paused. */
     long pauses() {
         return pauses;
+    }
+
+    /** Sometimes interrupts all threads while a watch begins, which takes only a moment. */
+    void sends(String request) {
+        if (run.hasFaults() && request.contains(ApiRoute.SUBSCRIPTIONS.path()) && random.happens(0.05)) {
+            program.interruptAllThreads();
+        }
     }
 
     /** Notes what the cluster says to this client. */

@@ -2,35 +2,72 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.protocol.ApiRoute;
 import java.util.List;
 
-/** Decides which requests and responses of one client are late, lost or reset. In a mild run, losses are far apart. */
+/**
+ * Decides which requests and responses of one client are late, lost or reset. In a mild run, losses are far apart. In any other, many of them
+ * aim at one kind of request, because losses at random seldom meet the rare ones.
+ */
 final class ClientLosses {
     private static final long MAX_LATE_NANOS = 15 * SECOND;
     private static final long MILD_DISTANCE_NANOS = 25 * SECOND;
+    private static final double AIMED = 0.2;
 
     private final ClientHost host;
+    private final ClientRun run;
+    private final boolean isMild;
     private final double probability;
+
+    /** A text in the requests at which the losses aim. */
+    private final String target;
+
     private long nextNanos;
 
     ClientLosses(ClientHost host) {
         this.host = host;
-        this.probability = host.random.oneOf(List.of(0.0, 0.003, host.run.plan().isMild() ? 0.003 : 0.04));
+        this.run = host.run;
+        this.isMild = run.plan().isMild();
+        this.probability = host.random.oneOf(List.of(0.0, 0.003, isMild ? 0.003 : 0.04));
+        this.target = host.random.oneOf(List.of(
+                "POST .*/api/v1/locks/",
+                "services/",
+                ApiRoute.SESSIONS.path(),
+                ApiRoute.SUBSCRIPTIONS.path(),
+                ApiRoute.RENEW_LEASES.path()));
     }
 
-    boolean strikes(ClientSituation loss) {
-        ClientRun run = host.run;
-        if (!run.hasFaults() || run.now() < nextNanos || !host.random.happens(probability)) {
+    private boolean aimsAt(String request) {
+        return !isMild && run.hasFaults() && request.matches("(?s).*" + target + ".*");
+    }
+
+    boolean strikes(ClientSituation loss, String request) {
+        if (!run.hasFaults() || run.now() < nextNanos || !host.random.happens(aimsAt(request) ? AIMED : probability)) {
             return false;
         }
-        nextNanos = run.plan().isMild() ? run.now() + MILD_DISTANCE_NANOS : 0;
+        nextNanos = isMild ? run.now() + MILD_DISTANCE_NANOS : 0;
         host.note(loss::name);
         run.count(loss, true);
         run.progress().lost(host);
         return true;
     }
 
-    long lateNanos(ClientSituation loss) {
-        return strikes(loss) ? host.random.between(0, MAX_LATE_NANOS) : 0;
+    /** Returns whether the balancer acts as an HTTP proxy with an error of its own. That happens only in runs that are not mild. */
+    boolean strikesAtProxy(ClientSituation loss, String request) {
+        return !isMild && strikes(loss, request);
+    }
+
+    /** Returns the delay of a request or a response. After a late renewal, no further one may get through, so that the lease expires. */
+    long lateNanos(ClientSituation loss, String request) {
+        if (!strikes(loss, request)) {
+            return 0;
+        }
+        if (loss == ClientSituation.RESPONSE_LATE && aimsAt(request) && target.equals(ApiRoute.RENEW_LEASES.path())) {
+            for (StoreHost node : run.nodes()) {
+                run.network().cut(host.id(), node.id());
+                run.eventQueue().in(8 * SECOND, () -> run.network().heal(host.id(), node.id()));
+            }
+        }
+        return host.random.between(0, host.random.happens(0.6) ? 3 * SECOND / 2 : MAX_LATE_NANOS);
     }
 }

@@ -3,11 +3,15 @@ package io.raftlite.sim;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.NodeId;
+import io.raftlite.protocol.ApiRoute;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Executes the strikes of a {@link ClientPlan} one after the other. Beside them, it interrupts threads and closes clients. */
 final class ClientNemesis {
+    /** A node misses its leader after an election timeout or two, and checks for its removal once a second. */
+    private static final long REMOVAL_NANOS = 3 * SECOND;
+
     private final ClientRun run;
     private final Lots random;
     private final ClientOperator operator;
@@ -89,8 +93,17 @@ final class ClientNemesis {
             removed = node;
             // A balancer keeps sending requests to the removed node.
             run.progress().disturb(run.plan().access().hasBalancer() ? 1_000 * SECOND : 0);
-            run.count(ClientSituation.NODE_REMOVED, operator.remove(node.id()));
+            boolean isRemoved = operator.remove(node.id());
+            run.count(ClientSituation.NODE_REMOVED, isRemoved);
             run.progress().disturb(0);
+            run.threads().sleep(REMOVAL_NANOS);
+            String path =
+                    (run.plan().hasGroups() ? "/groups/" + run.restoredLedger().group() : "")
+                            + ApiRoute.SUBSCRIPTIONS.path();
+            run.require(
+                    ClientRule.PROGRESS,
+                    !isRemoved || !run.plan().isMild() || !run.http().hasSubscriptionAt(node, path),
+                    () -> "a removed node keeps its subscriptions: " + node.id());
             run.threads().sleep(nanos);
         }
     }

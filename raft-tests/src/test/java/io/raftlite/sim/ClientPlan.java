@@ -10,6 +10,7 @@ import java.util.stream.Stream;
  *
  * @param isMild whether one fault comes at a time, a majority always works, and losses are rare, so that progress is judged throughout
  * @param hasGroups whether the nodes run two stores and a {@link SimRegister}, instead of one store
+ * @param historyBytes the memory of a node for the latest changes; a small one lasts for a few seconds
  * @param share the probability with which a client has each activity
  */
 record ClientPlan(
@@ -20,6 +21,7 @@ record ClientPlan(
         Access access,
         boolean hasGroups,
         long snapshotBytes,
+        long historyBytes,
         double share,
         List<Strike> strikes) {
 
@@ -61,6 +63,7 @@ record ClientPlan(
                 random.happens(0.3) ? Access.ALL_ENDPOINTS : random.oneOf(List.of(Access.values())),
                 random.happens(0.25),
                 random.oneOf(List.of(4L << 10, 1L << 20)),
+                random.oneOf(List.of(2L << 10, 1L << 20, 1L << 20)),
                 random.oneOf(List.of(0.3, 0.6, 0.9)),
                 strikes);
     }
@@ -87,6 +90,7 @@ record ClientPlan(
                 access,
                 false,
                 4L << 10,
+                1L << 20,
                 1,
                 List.of(new Strike(fault, hitsLeader, 18 * SECOND, 0)));
     }

@@ -32,6 +32,10 @@ final class ClientProgram {
     private final RaftClient client;
     private final boolean keepsHandles;
     private final Map<String, RaftClient> handles = new HashMap<>();
+
+    /** The handles that each thread has created in its present step. */
+    private final Map<String, List<RaftClient>> opened = new HashMap<>();
+
     private final List<Thread> threads = new ArrayList<>();
     private final List<Runnable> checksAtRest = new ArrayList<>();
     private final List<AutoCloseable> kept = new ArrayList<>();
@@ -75,13 +79,15 @@ final class ClientProgram {
         return name;
     }
 
-    /** Returns the client of a group: a new handle for each call, or always the same. */
+    /** Returns the client of a group: a new handle for each call, which may be closed after its step, or always the same. */
     RaftClient client(StoreLedger group) {
         if (!run.plan().hasGroups()) {
             return client;
         }
         if (!handles.containsKey(group.group()) || !keepsHandles) {
             handles.put(group.group(), client.group(group.group()));
+            opened.computeIfAbsent(ClientWiring.process(), first -> new ArrayList<>())
+                    .add(handles.get(group.group()));
         }
         return handles.get(group.group());
     }
@@ -95,6 +101,10 @@ final class ClientProgram {
         maybe(activity, () -> {
             while (isWorking) {
                 attempt(activity, step);
+                List<RaftClient> own = opened.remove(ClientWiring.process());
+                if (own != null && !keepsHandles && random.happens(0.5)) {
+                    own.forEach(RaftClient::close);
+                }
                 jvm.sleep(random.between(0, maxPauseNanos));
             }
         });
@@ -133,6 +143,10 @@ final class ClientProgram {
 
     /** Makes a call and waits for it. It must end by its timeout, and in calm times soon. */
     <T> T call(String what, Supplier<CompletableFuture<T>> call) {
+        return call(what, /* isTimed= */ true, call);
+    }
+
+    <T> T call(String what, boolean isTimed, Supplier<CompletableFuture<T>> call) {
         long begunNanos = run.now();
         long pauses = host.pauses();
         CompletableFuture<T> result = call.get();
@@ -146,7 +160,7 @@ final class ClientProgram {
         } catch (CompletionException failure) {
             throw (RuntimeException) failure.getCause();
         } finally {
-            if (isSettled(begunNanos)) {
+            if (isTimed && isSettled(begunNanos)) {
                 run.progress().ended(host, what, begunNanos, !result.isCompletedExceptionally());
             }
         }
@@ -194,6 +208,11 @@ final class ClientProgram {
         if (isClosed) {
             closeKept();
         }
+    }
+
+    void interruptAllThreads() {
+        host.note(() -> "interrupts all threads of " + name);
+        threads.forEach(run.startedThreads()::interrupt);
     }
 
     void interruptAnyThread() {

@@ -3,9 +3,12 @@ package io.raftlite.sim;
 import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.node.kv.KeyValueMachine;
+import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.StoreReplacement;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -51,6 +54,16 @@ public final class ClientWiring {
     /** Replaces {@link ConnectionLimit#ofProcess}. */
     public static ConnectionLimit ofProcess() {
         return ((StoreHost) SimJvm.current().host()).connectionLimit();
+    }
+
+    /** Replaces {@link LeaseCommand#renew}. */
+    public static ByteBuffer renew(List<Long> leases) {
+        ClientRun.current().holders().renews(leases);
+        return LeaseCommand.renew(leases);
+    }
+
+    public static long historyBytes() {
+        return ClientRun.current().plan().historyBytes();
     }
 
     /** Replaces {@code RecipeSupport.process}, so that the key of a lock names the thread that has asked for it. */

@@ -12,7 +12,7 @@ final class CostChecker {
     /** In a window, in any run. Failed attempts to connect count too, and a write on a batch stream counts as a request. */
     private static final int MAX_IN_AN_OUTAGE = 1_200;
 
-    // In a window of a mild run.
+    // In a window of a mild run, unless the client was just cut off.
     private static final int MAX_CONNECTIONS = 150;
     private static final int MAX_REQUESTS = 400;
 
@@ -34,7 +34,7 @@ final class CostChecker {
     }
 
     private void add(Deque<Long> times, int mildLimit, String what) {
-        boolean isMild = host.run.plan().isMild();
+        boolean isMild = host.run.progress().mustKeepLeases(host);
         int limit = isMild ? mildLimit : MAX_IN_AN_OUTAGE;
         lastNanos = host.run.now();
         times.add(lastNanos);

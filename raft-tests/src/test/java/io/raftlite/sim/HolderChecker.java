@@ -1,11 +1,15 @@
 package io.raftlite.sim;
 
+import io.raftlite.protocol.ApiRoute;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
 /**
  * Compares what programs believe that they hold with the keys in the {@link StoreLedger}. A holder is asked right after the change that
@@ -18,6 +22,8 @@ final class HolderChecker {
     static final String SEMAPHORE = LOCKS + "semaphore";
     static final String HOLDERS = "/held-by/";
     static final int PERMITS = 2;
+
+    private static final Pattern LEASE = Pattern.compile("\"(\\p{XDigit}{16})\"");
 
     /** What a program may believe that it holds. */
     final class Claim {
@@ -56,6 +62,8 @@ final class HolderChecker {
     /** The greatest token that a holder of each lock has got while its key was the first. */
     private final Map<String, Long> tokens = new HashMap<>();
 
+    private final Map<String, Long> renewedNanos = new HashMap<>();
+
     HolderChecker(ClientRun run) {
         this.run = run;
     }
@@ -82,6 +90,23 @@ final class HolderChecker {
                 claim.program.enter(claim::ask);
             }
             claim.wasTrue = isTrue;
+        }
+    }
+
+    /** Records that a node puts the renewals of some leases into an entry. */
+    void renews(Collection<Long> leases) {
+        leases.forEach(lease -> renewedNanos.put(HexFormat.of().toHexDigits(lease), run.now()));
+    }
+
+    /** A lease outlives its holder's belief only if each acknowledged renewal is in an entry from after the request. */
+    void acknowledged(String request, long sentNanos) {
+        if (request.contains(ApiRoute.RENEW_LEASES.path())) {
+            LEASE.matcher(request)
+                    .results()
+                    .forEach(lease -> run.require(
+                            ClientRule.LOCKS,
+                            renewedNanos.getOrDefault(lease.group(1), -1L) >= sentNanos,
+                            () -> "an acknowledged renewal is in no entry: " + lease.group(1)));
         }
     }
 

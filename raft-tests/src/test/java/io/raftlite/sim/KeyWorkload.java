@@ -209,12 +209,13 @@ final class KeyWorkload {
         ReadOptions options =
                 new ReadOptions(random.oneOf(List.of(Consistency.values())), random.happens(0.3) ? from : 0);
         boolean isStale = options.consistency() == Consistency.STALE;
-        if (isStale && options.minIndex() > 0) {
-            program.run.progress().mayWaitAtLaggingNode(program.host);
-        }
+        // A node that lags serves stale reads well, so only one with a minimum index shows the client that it should
+        // leave.
+        boolean isTimed =
+                !(isStale && options.minIndex() > 0 && program.run.nemesis().hasLaggingNode());
         Optional<String> value = random.happens(0.7)
-                ? program.call("get " + options, () -> client.get(key, options))
-                : program.call("getBytes " + options, () -> client.getBytes(key, options))
+                ? program.call("get " + options, isTimed, () -> client.get(key, options))
+                : program.call("getBytes " + options, isTimed, () -> client.getBytes(key, options))
                         .map(bytes -> new String(bytes, UTF_8));
         LongPredicate hasValue = at -> store.valueAt(key, at).equals(value);
         program.run.count(ClientSituation.STALE_READ_WAS_STALE, isStale && !store.anyStateSince(from, hasValue));

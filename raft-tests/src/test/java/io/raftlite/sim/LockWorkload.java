@@ -16,7 +16,6 @@ import io.raftlite.client.recipes.Semaphore;
 import io.raftlite.client.text.ClientCodes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -291,18 +290,37 @@ final class LockWorkload {
         AtomicReference<String> latest = new AtomicReference<>("0");
         Registration registration =
                 Registration.withValue(program.client(store), store.key("services"), program.name(), "0", anyTtl());
-        var unused = run.holders().claim(program, key, registration::isRegistered, () -> store.has(key));
+        HolderChecker.Claim claim = run.holders().claim(program, key, registration::isRegistered, () -> store.has(key));
         BooleanSupplier isPublished = () ->
-                store.current(key).entrySet().contains(Map.entry(key, latest.get())) && registration.isRegistered();
-        program.keep(
-                registration,
-                () -> program.require(
-                        ClientRule.LOCKS,
-                        program.eventually(isPublished, 20 * SECOND),
-                        () -> "a registration does not have its last value: " + key + " " + latest.get()));
+                store.valueAt(key, store.index()).equals(Optional.of(latest.get())) && registration.isRegistered();
+        Runnable requirePublished = () -> program.require(
+                ClientRule.LOCKS,
+                program.eventually(isPublished, 20 * SECOND),
+                () -> "a registration does not have its last value: " + key + " " + latest.get());
+        program.keep(registration, () -> {
+            requirePublished.run();
+            if (random.happens(0.2)) {
+                claim.drop();
+                var unused = program.call("delete", () -> program.client(store).delete(key));
+                requirePublished.run();
+                run.count(ClientSituation.DELETED_REGISTRATION_CAME_BACK, true);
+            }
+        });
         program.loop("update", 10 * SECOND, () -> {
             latest.set(run.writes().next());
-            registration.update(latest.get());
+            update(registration, latest.get());
         });
+    }
+
+    /** A value that a proxy refuses is dropped. After any other failure, it must arrive by itself. */
+    private static void update(Registration registration, String value) {
+        try {
+            registration.update(value);
+        } catch (RaftClientException.Refused refusal) {
+            if (!refusal.code().equals(ClientCodes.NO_NODE)) {
+                throw refusal;
+            }
+            update(registration, value);
+        }
     }
 }

@@ -19,8 +19,8 @@ final class ProgressChecker {
     private final ClientRun run;
     private final Map<NodeId, Long> disturbedUntilNanos = new HashMap<>();
 
-    /** The clients that were paused or cut off, or that had no majority, so that their leases may have expired. */
-    private final Set<NodeId> excused = new HashSet<>();
+    /** Until when a client that was paused or cut off may lose its leases. */
+    private final Map<NodeId, Long> excusedUntilNanos = new HashMap<>();
 
     /** Who has used which bad node, for which group, since the last fault. */
     private final Set<String> contacts = new HashSet<>();
@@ -46,27 +46,24 @@ final class ProgressChecker {
 
     /** A client can learn that a node is bad only by using it, which may be long after the fault has begun. */
     void contacts(ClientHost client, StoreHost node, String request) {
-        String group = request.replaceAll("(?s).*?/groups/(\\w+).*|.*", "$1");
-        if (!run.nemesis().isHealthy(node) && contacts.add(client.program().name() + " " + node.id() + " " + group)) {
-            disturb(client, 0);
+        if (run.nemesis().isHealthy(node)) {
+            return;
         }
-    }
-
-    /** A node that lags serves stale reads well, so only one with a minimum index shows the client that it should leave. */
-    void mayWaitAtLaggingNode(ClientHost client) {
-        if (run.nemesis().hasLaggingNode()) {
+        String group = request.replaceFirst("(?s).*?/groups/(\\w+).*|.*", "$1");
+        if (contacts.add(client.program().name() + " " + node.id() + " " + group)) {
             disturb(client, 0);
         }
     }
 
     /** Records that a client cannot work with the cluster for a time. */
     void excuse(ClientHost client, long nanos) {
-        excused.add(client.id());
+        // A lease that was not renewed meanwhile is lost within a renewal, or at once after a pause.
+        excusedUntilNanos.put(client.id(), run.now() + nanos + SETTLE_NANOS);
         disturb(client, nanos);
     }
 
     boolean mustKeepLeases(ClientHost client) {
-        return run.plan().isMild() && !excused.contains(client.id());
+        return run.plan().isMild() && run.now() >= excusedUntilNanos.getOrDefault(client.id(), 0L);
     }
 
     /** Returns whether nothing excuses a delay of a client since a time. */

@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import static io.raftlite.sim.FaultContext.MILLI;
 
 import io.raftlite.NodeId;
+import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -11,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
 import okhttp3.ConnectionPool;
+import okhttp3.Headers;
 import okio.Buffer;
 
 /**
@@ -69,8 +71,10 @@ final class SimConnection {
     private final Pipe in;
     private final Buffer received = new Buffer();
     private final SimClientSocket socket = new SimClientSocket(this);
+    private String request = "";
     private SimExchange exchange;
     private SimHttp.Reply head;
+    private long sentNanos;
     private long idleSinceNanos;
     private boolean isComplete;
     private boolean isIdle;
@@ -140,15 +144,46 @@ final class SimConnection {
     void send(SimHttp.Message request) {
         head = null;
         isComplete = false;
+        this.request = request.method() + " " + request.target() + " "
+                + new String(request.body(), StandardCharsets.ISO_8859_1);
+        sentNanos = now();
+        if (strikesAtProxy(ClientSituation.PROXY_REFUSED)) {
+            respondAsProxy(403);
+            return;
+        }
         SimExchange next =
                 new SimExchange(request, reply -> respond(reply, true)).streaming(part -> respond(part, false));
         exchange = next;
         send(request.method() + " " + request.target(), request.body(), () -> next.serve(node.handler()));
     }
 
+    private boolean strikesAtProxy(ClientSituation loss) {
+        return address.equals(SimBalancer.ID)
+                && opener.host() instanceof ClientHost client
+                && client.losses().strikesAtProxy(loss, request);
+    }
+
+    private void respondAsProxy(int status) {
+        SimHttp.Reply page =
+                new SimHttp.Reply(status, Headers.of("Connection", "close"), "<html>".getBytes(StandardCharsets.UTF_8));
+        isDeaf = true;
+        in.send(0, () -> receive(page, true));
+    }
+
+    /** Returns whether a node has begun to send the events of a subscription here, and has not ended them. */
+    boolean isSubscribedAt(StoreHost other, String path) {
+        return node.equals(other)
+                && request.startsWith("POST " + path)
+                && request.contains(ApiRoute.SUBSCRIPTIONS.path())
+                && head != null
+                && head.isOk()
+                && exchange.isOpen();
+    }
+
     /** Sends bytes after an upgrade. */
     void write(byte[] bytes) {
         run.count(ClientSituation.BATCH_ON_A_STREAM, true);
+        request = new String(bytes, StandardCharsets.ISO_8859_1);
         send("frames", bytes, () -> exchange.receive(bytes));
     }
 
@@ -158,8 +193,9 @@ final class SimConnection {
         long lateNanos = 0;
         if (opener.host() instanceof ClientHost client) {
             client.cost().sends();
-            run.progress().contacts(client, node, what + shown(body));
-            lateNanos = client.losses().lateNanos(ClientSituation.REQUEST_LATE);
+            client.sends(request);
+            run.progress().contacts(client, node, request);
+            lateNanos = client.losses().lateNanos(ClientSituation.REQUEST_LATE, request);
         }
         atServer(lateNanos, serve);
     }
@@ -178,12 +214,15 @@ final class SimConnection {
         if (isClosed || server.hasEnded()) {
             return;
         }
+        if (head == null && !isDeaf && in.packets.isEmpty() && strikesAtProxy(ClientSituation.PROXY_HID_THE_RESPONSE)) {
+            respondAsProxy(502);
+        }
         long lateNanos = 0;
         boolean breaks = part.status() <= 0;
         if (opener.host() instanceof ClientHost client && !breaks && !isDeaf) {
-            breaks = client.losses().strikes(ClientSituation.RESPONSE_RESET);
-            isDeaf = client.losses().strikes(ClientSituation.RESPONSE_LOST);
-            lateNanos = client.losses().lateNanos(ClientSituation.RESPONSE_LATE);
+            breaks = client.losses().strikes(ClientSituation.RESPONSE_RESET, request);
+            isDeaf = client.losses().strikes(ClientSituation.RESPONSE_LOST, request);
+            lateNanos = client.losses().lateNanos(ClientSituation.RESPONSE_LATE, request);
         }
         if (breaks) {
             reset();
@@ -199,6 +238,9 @@ final class SimConnection {
         opener.host().note(() -> "#" + number + " <- " + node.id() + " " + part.status() + " " + shown(part.body()));
         if (opener.host() instanceof ClientHost client) {
             client.receives(new String(part.body(), StandardCharsets.ISO_8859_1));
+        }
+        if (head == null && part.isOk()) {
+            run.holders().acknowledged(request, sentNanos);
         }
         head = head == null ? part : head;
         received.write(part.body());

@@ -103,6 +103,10 @@ final class SimConnections {
         throw call.isCanceled() ? new IOException("Canceled") : new SocketTimeoutException("Connect timed out");
     }
 
+    boolean hasSubscriptionAt(StoreHost node, String path) {
+        return connections.stream().anyMatch(connection -> connection.isSubscribedAt(node, path));
+    }
+
     /** Ends the connections of a process. Its kernel resets them, unless the machine has lost its power. */
     void ended(SimJvm process) {
         List.copyOf(connections).forEach(connection -> connection.ended(process));

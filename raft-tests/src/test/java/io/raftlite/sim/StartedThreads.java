@@ -2,12 +2,13 @@ package io.raftlite.sim;
 
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** The threads that the processes of a run have started. Each runs as a task on a carrier of {@link SimThreads}. */
 final class StartedThreads {
-    private final Set<Thread> alive = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Thread, SimJvm> alive = new IdentityHashMap<>();
     private final Map<Thread, Thread> carriers = new IdentityHashMap<>();
     private final Map<Thread, Thread> byCarrier = new IdentityHashMap<>();
 
@@ -15,8 +16,8 @@ final class StartedThreads {
     private final Set<Thread> interrupted = Collections.newSetFromMap(new IdentityHashMap<>());
 
     void start(Thread thread) {
-        alive.add(thread);
         SimJvm jvm = SimJvm.current();
+        alive.put(thread, jvm);
         jvm.enterIn(jvm.host().threadNanos(), () -> run(thread));
     }
 
@@ -40,11 +41,20 @@ final class StartedThreads {
     }
 
     boolean isAlive(Thread thread) {
-        return alive.contains(thread);
+        return alive.containsKey(thread);
+    }
+
+    /** Returns the names of the threads that still run in any process. */
+    List<String> names() {
+        return alive.keySet().stream()
+                .filter(thread -> !alive.get(thread).hasEnded())
+                .map(Thread::getName)
+                .sorted()
+                .toList();
     }
 
     void interrupt(Thread thread) {
-        if (alive.contains(thread) && !carriers.containsKey(thread)) {
+        if (alive.containsKey(thread) && !carriers.containsKey(thread)) {
             interrupted.add(thread);
         }
         SimThreads.interrupt(carriers.getOrDefault(thread, thread), true);
