@@ -23,8 +23,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -218,6 +220,27 @@ public final class FakeNode implements AutoCloseable {
             // On a connection that stays open, Nagle's algorithm delays each body by 40 ms.
             exchange.getResponseHeaders().set("Connection", "close");
             response(exchange, handler.apply(request));
+        });
+        return this;
+    }
+
+    /** Gives each request for a path the next stream, which stays open and sends whatever the test adds to it. */
+    public FakeNode streaming(String path, List<BlockingQueue<String>> streams) {
+        Queue<BlockingQueue<String>> waiting = new ConcurrentLinkedQueue<>(streams);
+        server.createContext(path, exchange -> {
+            try (exchange) {
+                BlockingQueue<String> events = waiting.remove();
+                note(exchange, exchange.getRequestURI().toString(), read(exchange));
+                exchange.sendResponseHeaders(200, 0);
+                while (true) {
+                    // A comment keeps the client from giving up a quiet stream.
+                    String event = Objects.requireNonNullElse(events.poll(1, TimeUnit.SECONDS), ":\n");
+                    exchange.getResponseBody().write(event.getBytes(StandardCharsets.UTF_8));
+                    exchange.getResponseBody().flush();
+                }
+            } catch (InterruptedException end) {
+                Thread.currentThread().interrupt();
+            }
         });
         return this;
     }
