@@ -513,6 +513,16 @@ class SessionWriterTest {
     }
 
     @Test
+    void a_session_that_expires_before_it_has_served_is_not_replaced_without_a_pause() {
+        Held cluster = new Held();
+        var unused = writer(cluster).send(ClientRequest.command("0"));
+
+        cluster.responses.get(0).completeExceptionally(new Refused("expired", "session-expired", ""));
+
+        assertThat(cluster.commands).hasSize(1);
+    }
+
+    @Test
     void a_write_of_an_expired_session_is_a_backlog_for_the_next() {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster);
