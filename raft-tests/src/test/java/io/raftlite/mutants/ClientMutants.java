@@ -106,7 +106,7 @@ final class ClientMutants {
                 fault(
                         "a renewal is hedged only once",
                         "client/LeaseRequests.java",
-                        "hedge(deadline, delay, ended, send);",
+                        "hedge(deadline, delay, Durations.min(backoff.multipliedBy(2), MAX_ATTEMPT), ended, send);",
                         "",
                         LEASES),
                 fault(

@@ -9,8 +9,11 @@ import java.util.Deque;
 final class CostChecker {
     private static final long WINDOW_NANOS = 10 * SECOND;
 
-    /** In a window, in any run. Failed attempts to connect count too, and a write on a batch stream counts as a request. */
-    private static final int MAX_IN_AN_OUTAGE = 1_200;
+    /**
+     * In a window, in any run: up to 25 open requests, each of which tries four nodes twice a second. Failed attempts to connect count too, and a
+     * write on a batch stream counts as a request.
+     */
+    private static final int MAX_IN_AN_OUTAGE = 2_000;
 
     // In a window of a mild run, unless the client was just cut off.
     private static final int MAX_CONNECTIONS = 150;
