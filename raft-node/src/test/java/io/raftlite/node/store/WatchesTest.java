@@ -2,7 +2,6 @@ package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
@@ -17,6 +16,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
