@@ -26,7 +26,6 @@ final class LeaseState {
     private final String id;
     private final Duration ttl;
     private final boolean isShared;
-    private final long createdNanos;
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private volatile boolean isOpen;
 
@@ -39,6 +38,7 @@ final class LeaseState {
     final Set<Lease> users = new LinkedHashSet<>();
     boolean isRenewing;
     boolean isRevoked;
+    long openByNanos;
 
     /** The lock queues in which it may have a place with an unknown token. Only its end removes such a place. */
     final Set<String> blockedQueues = new HashSet<>();
@@ -61,7 +61,6 @@ final class LeaseState {
         this.owner = owner;
         this.ttl = ttl;
         this.isShared = isShared;
-        this.createdNanos = nowNanos;
         this.usedNanos = nowNanos;
         renewed(nowNanos);
     }
@@ -72,10 +71,6 @@ final class LeaseState {
 
     Duration ttl() {
         return ttl;
-    }
-
-    long ageNanos(long nowNanos) {
-        return nowNanos - createdNanos;
     }
 
     boolean isShared() {
