@@ -51,7 +51,10 @@ final class WatchChecker implements Consumer<KeyChange> {
         require(!isRunning, "a listener runs twice at a time", event);
         KeyChange last = seen.put(event.key(), event);
         require(event.key().startsWith(prefix), "a watch reports another key", event);
-        require(isInLedger(event), "a watch reports a change that never happened", event);
+        require(
+                isInLedger(event, last == null ? 0 : last.index()),
+                "a watch reports a change that never happened",
+                event);
         require(last == null || last.index() < event.index(), "a watch repeats or reorders a change", event);
         require(event.index() >= lastIndex || mayMerge(event.index()), "a watch reorders keys", event);
         requireNoneMissed(event.key(), last, event.index() - 1);
@@ -64,15 +67,15 @@ final class WatchChecker implements Consumer<KeyChange> {
     }
 
     /** A read of all keys gives a deletion the index at which its stream has begun. */
-    private boolean isInLedger(KeyChange event) {
-        List<StoreLedger.Change> changes = store.changesOf(event.key());
-        String value = event.value().orElse(null);
-        return changes.stream()
-                        .anyMatch(change -> change.index() == event.index() && Objects.equals(change.value(), value))
-                || (value == null
+    private boolean isInLedger(KeyChange event, long after) {
+        List<StoreLedger.Change> changes = store.changesOf(event.key()).stream()
+                .filter(change -> Objects.equals(change.value(), event.value().orElse(null)))
+                .toList();
+        return changes.stream().anyMatch(change -> change.index() == event.index())
+                || (event.value().isEmpty()
                         && store.anyStateSince(event.index(), at -> store.valueAt(event.key(), at)
                                 .isEmpty())
-                        && mayMerge(Math.min(event.index(), store.index())));
+                        && changes.stream().anyMatch(change -> change.index() > after && mayMerge(change.index())));
     }
 
     private void requireNoneMissed(String key, KeyChange last, long upTo) {
