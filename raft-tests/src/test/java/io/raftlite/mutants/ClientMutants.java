@@ -104,11 +104,12 @@ final class ClientMutants {
                         "fallBehind(watcher, Math.max(from, publishedIndex));",
                         WATCHES),
                 fault(
-                        "a renewal is hedged only once",
-                        "client/LeaseRequests.java",
-                        "hedge(deadline, delay, Durations.min(backoff.multipliedBy(2), MAX_ATTEMPT), ended, send);",
-                        "",
-                        LEASES),
+                                "a renewal is hedged only once",
+                                "client/LeaseRequests.java",
+                                "hedge(deadline, delay, Durations.min(backoff.multipliedBy(2), MAX_ATTEMPT), ended, send);",
+                                "",
+                                LEASES)
+                        .in("4,ONLY_BALANCER,HANG,follower,keep"),
                 fault(
                         "no session is opened after one could not be opened",
                         "client/calls/SessionWriter.java",

@@ -31,7 +31,7 @@ class ClientFaultsTest {
     private static final int REPORTED_EVENTS = 150;
 
     @Test
-    void clients_keep_their_guarantees_beside_a_hung_node() {
+    void clients_keep_their_guarantees_beside_a_bad_node() {
         ClientSeedRunner runner = new ClientSeedRunner(Map.of());
         String only = System.getProperty("raft.seed");
         if (only != null) {
@@ -41,14 +41,16 @@ class ClientFaultsTest {
             return;
         }
 
-        requirePasses(runner, "1,ALL_ENDPOINTS,HANG,leader", ClientSituation.CALL_TIMED_BESIDE_A_BAD_NODE);
-        requirePasses(runner, "1,ONLY_BALANCER,HANG,follower", ClientSituation.BALANCER_CHOSE_A_BAD_NODE);
+        requirePasses(runner, "3,ALL_ENDPOINTS,HANG,leader,write", ClientSituation.CALL_TIMED_BESIDE_A_BAD_NODE.name());
+        requirePasses(runner, "64,ONLY_BALANCER,HANG,follower,keep", ClientSituation.BALANCER_CHOSE_A_BAD_NODE.name());
+        requirePasses(runner, "1,ALL_ENDPOINTS,OUTAGE,leader,watch.*", "fault " + ClientFault.OUTAGE);
+        requirePasses(runner, "2,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", "fault " + ClientFault.REMOVE);
     }
 
-    private static void requirePasses(ClientSeedRunner runner, String plan, ClientSituation reached) {
+    private static void requirePasses(ClientSeedRunner runner, String plan, String reached) {
         Result result = runner.run(plan, REPORTED_EVENTS);
         assertThat(result.violation()).as(result::report).isEmpty();
-        assertThat(result.counts()).as(plan).containsKey(reached.name());
+        assertThat(result.counts()).as(plan).containsKey(reached);
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * @param hasGroups whether the nodes run two stores and a {@link SimRegister}, instead of one store
  * @param historyBytes the memory of a node for the latest changes; a small one lasts for a few seconds
  * @param share the probability with which a client has each activity
+ * @param activities a regular expression for the activities that may be chosen, such as {@code keep}
  */
 record ClientPlan(
         long seed,
@@ -23,6 +24,7 @@ record ClientPlan(
         long snapshotBytes,
         long historyBytes,
         double share,
+        String activities,
         List<Strike> strikes) {
 
     /** How clients reach the nodes. */
@@ -48,7 +50,7 @@ record ClientPlan(
     record Strike(ClientFault fault, boolean hitsLeader, long nanos, long pauseNanos) {}
 
     /** Even seeds are mild. */
-    static ClientPlan of(long seed) {
+    static ClientPlan of(long seed, String activities) {
         Lots random = new Lots(seed, "plan");
         boolean isMild = seed % 2 == 0;
         List<Strike> strikes = Stream.generate(() -> strike(random, isMild))
@@ -65,6 +67,7 @@ record ClientPlan(
                 random.oneOf(List.of(4L << 10, 1L << 20)),
                 random.oneOf(List.of(2L << 10, 1L << 20, 1L << 20)),
                 random.oneOf(List.of(0.3, 0.6, 0.9)),
+                activities,
                 strikes);
     }
 
@@ -80,8 +83,8 @@ record ClientPlan(
         return new Strike(fault, random.happens(0.5), nanos, isMild ? 10 * SECOND : random.between(0, 5 * SECOND));
     }
 
-    /** Returns a short run with one fault, in which two clients have every activity. */
-    static ClientPlan scripted(long seed, Access access, ClientFault fault, boolean hitsLeader) {
+    /** Returns a short run with one fault, in which two clients have the same activities. */
+    static ClientPlan scripted(long seed, Access access, ClientFault fault, boolean hitsLeader, String activities) {
         return new ClientPlan(
                 seed,
                 fault.isMild(),
@@ -92,6 +95,7 @@ record ClientPlan(
                 4L << 10,
                 1L << 20,
                 1,
+                activities,
                 List.of(new Strike(fault, hitsLeader, 18 * SECOND, 0)));
     }
 }

@@ -112,7 +112,7 @@ final class ClientProgram {
 
     /** Runs a step once on a thread of its own, if the plan gives this program that activity. */
     void maybe(String activity, Runnable step) {
-        if (random.happens(run.plan().share())) {
+        if (random.happens(run.plan().share()) && activity.matches(run.plan().activities())) {
             thread(activity, () -> attempt(activity, step));
         }
     }

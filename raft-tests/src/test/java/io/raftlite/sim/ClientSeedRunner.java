@@ -36,7 +36,8 @@ public final class ClientSeedRunner {
     /**
      * Runs a plan; the report has the last {@code events} events.
      *
-     * @param plan a seed, or the arguments of {@link ClientPlan#scripted}, such as {@code 1,FIREWALL,HANG,follower}
+     * @param plan a seed, or the arguments of {@link ClientPlan#scripted}, such as {@code 1,FIREWALL,HANG,follower}; either may end
+     *     with a pattern for the activities
      */
     @SuppressWarnings("unchecked")
     public Result run(String plan, int events) {
@@ -75,13 +76,15 @@ public final class ClientSeedRunner {
 
         private static ClientPlan parse(String[] parts) {
             long seed = Long.parseLong(parts[0]);
-            return parts.length == 1
-                    ? ClientPlan.of(seed)
+            String activities = parts.length == 2 || parts.length == 5 ? parts[parts.length - 1] : ".*";
+            return parts.length <= 2
+                    ? ClientPlan.of(seed, activities)
                     : ClientPlan.scripted(
                             seed,
                             ClientPlan.Access.valueOf(parts[1]),
                             ClientFault.valueOf(parts[2]),
-                            parts[3].equals("leader"));
+                            parts[3].equals("leader"),
+                            activities);
         }
 
         private static Set<ClientRule> rules() {

@@ -3,14 +3,13 @@ package io.raftlite.sim;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** The threads that the processes of a run have started. Each runs as a task on a carrier of {@link SimThreads}. */
 final class StartedThreads {
-    private final Map<Thread, SimJvm> alive = new IdentityHashMap<>();
-    private final Map<Thread, Thread> carriers = new IdentityHashMap<>();
-    private final Map<Thread, Thread> byCarrier = new IdentityHashMap<>();
+    private final IdentityHashMap<Thread, SimJvm> alive = new IdentityHashMap<>();
+    private final IdentityHashMap<Thread, Thread> carriers = new IdentityHashMap<>();
+    private final IdentityHashMap<Thread, Thread> byCarrier = new IdentityHashMap<>();
 
     /** The threads that were interrupted before they got a carrier. */
     private final Set<Thread> interrupted = Collections.newSetFromMap(new IdentityHashMap<>());
