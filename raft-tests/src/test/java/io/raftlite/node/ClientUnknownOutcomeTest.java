@@ -133,9 +133,9 @@ class ClientUnknownOutcomeTest {
     @Test
     @Tag("long")
     void an_applied_command_is_never_reported_as_not_applied() throws Exception {
-        URI dead = URI.create("http://127.0.0.1:" + FreePorts.next());
         try (RaftClient client = RaftClient.builder()
-                .endpoints(List.of(dead, follower.config().advertise()))
+                .endpoints(List.of(follower.config().advertise()))
+                .onlyEndpoints(true)
                 .timeout(Duration.ofSeconds(4))
                 .build()) {
             List<CompletableFuture<?>> ends = new ArrayList<>();
@@ -145,6 +145,7 @@ class ClientUnknownOutcomeTest {
 
             assertThat(ends)
                     .allSatisfy(end -> assertThat(failure(end)).isInstanceOf(RaftClientException.OutcomeUnknown.class));
+            assertThat(applied).isNotEmpty();
         }
     }
 
