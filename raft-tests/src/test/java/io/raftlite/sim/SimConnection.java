@@ -195,6 +195,10 @@ final class SimConnection {
             client.cost().sends();
             client.sends(request);
             run.progress().contacts(client, node, request);
+            if (server != null && server.hasEnded()) {
+                // A power loss leaves idle connections half open, so the next request on each is lost.
+                run.progress().lost(client);
+            }
             lateNanos = client.losses().lateNanos(ClientSituation.REQUEST_LATE, request);
         }
         atServer(lateNanos, serve);
