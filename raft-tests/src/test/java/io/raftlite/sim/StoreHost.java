@@ -25,7 +25,7 @@ final class StoreHost extends ProcessHost implements SimNode {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(750);
 
     /** A process that has ended may still unwind its stacks. */
-    private final Map<SimJvm, ConnectionLimit> limits = new IdentityHashMap<>();
+    private final IdentityHashMap<SimJvm, ConnectionLimit> limits = new IdentityHashMap<>();
 
     private SimulatedLinks links;
     private HttpHandler handler;
