@@ -2,6 +2,7 @@ package io.raftlite.client.isolation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.client.RaftClientException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,11 @@ final class Callback implements Runnable, AutoCloseable {
         if (entered.complete(thread) && !hasRunOnTimer && !thread.equals(creator)) {
             released.join();
         }
+    }
+
+    /** Ends the wait for this callback with a failure that repeats the attempt, unless it has run. */
+    void giveUp(RaftClientException reason) {
+        entered.completeExceptionally(reason);
     }
 
     /** Runs this callback inside a function that returns {@code result}. */

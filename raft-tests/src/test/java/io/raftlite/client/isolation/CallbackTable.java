@@ -10,6 +10,7 @@ import io.raftlite.client.KeyChange;
 import io.raftlite.client.Lease;
 import io.raftlite.client.Place;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.ReadOptions;
 import io.raftlite.client.ScanOption;
 import io.raftlite.client.TypedClient;
@@ -18,6 +19,7 @@ import io.raftlite.client.recipes.CachedKeys;
 import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
 import io.raftlite.client.recipes.Semaphore;
+import io.raftlite.protocol.ErrorCodes;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -146,7 +148,12 @@ final class CallbackTable {
                 }),
                 new Row("Lease.monitorKey(String,Consumer)", t -> {
                             Lease lease = t.openLease(t.ttl);
-                            return callback -> lease.monitorKey(unique(), exists -> callback.run());
+                            return callback -> {
+                                lease.monitorKey(unique(), exists -> callback.run());
+                                // On a busy machine the short TTL may run out, and a lost lease has no reports.
+                                lease.onLost(() -> callback.giveUp(new RaftClientException.Refused(
+                                        "the lease is lost", ErrorCodes.LEASE_EXPIRED, "")));
+                            };
                         })
                         .atRenewal()
                         .onlyAtSuccess("only a renewal has a report"),
