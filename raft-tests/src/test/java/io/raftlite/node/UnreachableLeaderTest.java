@@ -12,8 +12,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +33,7 @@ class UnreachableLeaderTest {
     private enum Fault {
         /** All connections end, and new ones are closed at once. */
         DEAD_FORWARDER,
-        /** Open connections work, and new ones get no response. */
+        /** The open links between members work, and new connections get no response. */
         FIREWALL
     }
 
@@ -114,8 +116,14 @@ class UnreachableLeaderTest {
 
     /** Forwards the connections to one port to another one. */
     private static final class Forwarder {
+        private static final byte[] LINK = "GET /raft/v1/links/".getBytes(StandardCharsets.US_ASCII);
+
         private final ServerSocket server;
         private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+
+        /** A follower may have kept a connection for calls since its start. With that, it would not need a new one. */
+        private final List<Socket> besideLinks = new CopyOnWriteArrayList<>();
+
         private volatile Optional<Fault> fault = Optional.empty();
 
         Forwarder(int from, int to) throws IOException {
@@ -146,10 +154,25 @@ class UnreachableLeaderTest {
             try {
                 Socket node = new Socket(InetAddress.getLoopbackAddress(), to);
                 sockets.add(node);
-                daemon(() -> copy(caller, node));
+                daemon(() -> {
+                    classify(caller, node);
+                    copy(caller, node);
+                });
                 daemon(() -> copy(node, caller));
             } catch (IOException notStarted) {
                 caller.close();
+            }
+        }
+
+        private void classify(Socket caller, Socket node) {
+            try {
+                byte[] head = caller.getInputStream().readNBytes(LINK.length);
+                if (!Arrays.equals(head, LINK)) {
+                    besideLinks.add(caller);
+                }
+                node.getOutputStream().write(head);
+            } catch (IOException ended) {
+                // The copy fails too, and closes both sockets.
             }
         }
 
@@ -171,10 +194,8 @@ class UnreachableLeaderTest {
 
         void fail(Fault next) throws IOException {
             fault = Optional.of(next);
-            if (next == Fault.DEAD_FORWARDER) {
-                for (Socket socket : sockets) {
-                    socket.close();
-                }
+            for (Socket socket : next == Fault.DEAD_FORWARDER ? sockets : besideLinks) {
+                socket.close();
             }
         }
 
