@@ -151,10 +151,6 @@ final class ClientProgram {
         long pauses = host.pauses();
         CompletableFuture<T> result = call.get();
         jvm.await(result::isDone, client.timeout().toNanos() + GRACE_NANOS);
-        if (isClosed && !result.isDone()) {
-            // RaftClient.close() waits up to a second for releases before it completes the calls that it has failed.
-            jvm.await(result::isDone, SECOND);
-        }
         require(
                 ClientRule.PROGRESS,
                 result.isDone() || host.pauses() != pauses,

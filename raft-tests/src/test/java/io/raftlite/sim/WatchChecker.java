@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +23,12 @@ final class WatchChecker implements Consumer<KeyChange> {
 
     /** The changes up to this index need no event. */
     private long startIndex;
+
+    /** The first position of a watch from now. It is before {@link #startIndex} if the watch has joined one that lags. */
+    private long firstIndex;
+
+    /** If the watch is from a saved position, the index of the last change before it had read the keys; else 0. */
+    private long readIndex;
 
     /** The changes up to this index may be merged. */
     private long mergedIndex;
@@ -41,9 +48,19 @@ final class WatchChecker implements Consumer<KeyChange> {
     }
 
     /** Records that the call which begins the watch has returned. */
-    void begun() {
-        startIndex = startIndex == Long.MAX_VALUE ? store.index() : startIndex;
+    void begun(long position) {
+        boolean isFromNow = startIndex == Long.MAX_VALUE;
+        readIndex = isFromNow || startIndex == 0 ? 0 : store.index();
+        firstIndex = isFromNow ? position : startIndex;
+        startIndex = isFromNow ? store.index() : startIndex;
         mergedIndex = Math.min(mergedIndex, store.index());
+    }
+
+    /** Returns whether the watch may end at this position: it has met a gap before it had caught up. */
+    boolean mayEndAt(long position) {
+        return readIndex > 0
+                && gaps < program.host.gaps()
+                && !store.anyStateSince(readIndex, at -> at > readIndex && at <= position);
     }
 
     @Override
@@ -105,9 +122,11 @@ final class WatchChecker implements Consumer<KeyChange> {
             boolean hasChanged = store.changesOf(key).stream()
                     .anyMatch(change -> change.index() > startIndex && change.index() <= index);
             if (hasChanged) {
-                var known = last == null ? store.valueAt(key, startIndex) : last.value();
+                List<Optional<String>> known = last == null
+                        ? List.of(store.valueAt(key, firstIndex), store.valueAt(key, startIndex))
+                        : List.of(last.value());
                 require(
-                        store.anyStateSince(index, at -> store.valueAt(key, at).equals(known)),
+                        store.anyStateSince(index, at -> known.contains(store.valueAt(key, at))),
                         "a watch has an outdated value",
                         key + "=" + known + " at " + index);
             }

@@ -41,11 +41,11 @@ final class WatchWorkload {
         long begunNanos = program.run.now();
         try {
             Watch watch = call.get();
-            checker.begun();
+            checker.begun(watch.index());
             var unused = watch.failure()
                     .thenAccept(reason -> program.require(
                             ClientRule.WATCHES,
-                            program.isClosed(),
+                            program.isClosed() || checker.mayEndAt(watch.index()),
                             () -> "a watch ends by itself: " + reason.getMessage()));
             return watch;
         } catch (RaftClientException failure) {
@@ -107,7 +107,7 @@ final class WatchWorkload {
         StoreLedger store = program.anyStore();
         WatchChecker checker = new WatchChecker(program, store, store.data(), 0);
         CachedKeys cache = new CachedKeys(program.client(store), store.data(), checker);
-        checker.begun();
+        checker.begun(cache.index());
         program.keep(cache, () -> {
             requireCatchesUp(store, cache::index);
             program.require(

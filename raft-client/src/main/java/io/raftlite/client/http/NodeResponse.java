@@ -103,6 +103,17 @@ public record NodeResponse(
                         StandardCharsets.UTF_8.decode(body).toString());
     }
 
+    /** Returns a page of keys with the index of its read, which a node sends only as a header. */
+    NodeResponse atIndex(String header) {
+        if (!header.matches("\\d{1,18}")) {
+            return this;
+        }
+        JsonObject page = new JsonObject();
+        json.asMap().forEach(page::add);
+        page.addProperty("index", Long.parseLong(header));
+        return new NodeResponse(from, status, location, page, done, each);
+    }
+
     /** Creates the response to a successful command of a batch. */
     static NodeResponse done(URI from, Done result) {
         return new NodeResponse(from, OK, "", NO_JSON, Optional.of(result), List.of());
