@@ -129,17 +129,19 @@ final class ClientMutants {
                         "later(millis,",
                         BOUNDED),
                 fault(
-                        "a wait for a permit leaves its watch open if that begins late",
-                        "client/recipes/Permit.java",
-                        "var unused = watch.thenAccept(Watch::close);",
-                        "if (watch.isDone()) { var unused = watch.thenAccept(Watch::close); }",
-                        QUIET),
+                                "a wait for a permit leaves its watch open if that begins late",
+                                "client/recipes/Permit.java",
+                                "var unused = watch.thenAccept(Watch::close);",
+                                "if (watch.isDone()) { var unused = watch.thenAccept(Watch::close); }",
+                                QUIET)
+                        .in("5,share"),
                 fault(
-                        "a registration keeps the new lease of a failed write",
-                        "client/recipes/Registration.java",
-                        "if (!isOwner) {",
-                        "if (!isOwner && isDropped) {",
-                        QUIET));
+                                "a registration keeps the new lease of a failed write",
+                                "client/recipes/Registration.java",
+                                "if (!isOwner) {",
+                                "if (!isOwner && isDropped) {",
+                                QUIET)
+                        .in("5,register|update"));
     }
 
     private static Mutant fault(String name, String file, String old, String replacement, String breaks) {

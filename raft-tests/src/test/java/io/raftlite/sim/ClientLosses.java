@@ -7,12 +7,15 @@ import java.util.List;
 
 /**
  * Decides which requests and responses of one client are late, lost or reset. In a mild run, losses are far apart. In any other, many of them
- * aim at one kind of request, because losses at random seldom meet the rare ones.
+ * aim at one kind of request, because losses at random seldom meet the rare ones. Those may come in a streak that outlasts two
+ * timeouts, while other requests pass.
  */
 final class ClientLosses {
     private static final long MAX_LATE_NANOS = 15 * SECOND;
     private static final long MILD_DISTANCE_NANOS = 25 * SECOND;
+    private static final long STREAK_NANOS = 25 * SECOND;
     private static final double AIMED = 0.2;
+    private static final double STREAK = 0.15;
 
     private final ClientHost host;
     private final ClientRun run;
@@ -22,11 +25,14 @@ final class ClientLosses {
     /** A text in the requests at which the losses aim. */
     private final String target;
 
+    private final Lots streaks;
+    private long streakEndNanos;
     private long nextNanos;
 
     ClientLosses(ClientHost host) {
         this.host = host;
         this.run = host.run;
+        this.streaks = new Lots(run.plan().seed(), "streaks of " + host.id());
         this.isMild = run.plan().isMild();
         this.probability = host.random.oneOf(List.of(0.0, 0.003, isMild ? 0.003 : 0.04));
         this.target = host.random.oneOf(List.of(
@@ -42,8 +48,16 @@ final class ClientLosses {
     }
 
     boolean strikes(ClientSituation loss, String request) {
-        if (!run.hasFaults() || run.now() < nextNanos || !host.random.happens(aimsAt(request) ? AIMED : probability)) {
+        boolean isAimed = aimsAt(request);
+        boolean isInStreak = isAimed && loss == ClientSituation.RESPONSE_RESET && run.now() < streakEndNanos;
+        if (!run.hasFaults()
+                || run.now() < nextNanos
+                || !(isInStreak || host.random.happens(isAimed ? AIMED : probability))) {
             return false;
+        }
+        run.count(ClientSituation.STREAK_OF_RESETS, isInStreak);
+        if (isAimed && streakEndNanos == 0 && streaks.happens(STREAK)) {
+            streakEndNanos = run.now() + STREAK_NANOS;
         }
         nextNanos = isMild ? run.now() + MILD_DISTANCE_NANOS : 0;
         host.note(loss::name);

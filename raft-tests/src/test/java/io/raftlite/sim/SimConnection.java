@@ -21,6 +21,7 @@ import okio.Buffer;
  */
 final class SimConnection {
     private static final long RETRANSMISSION_NANOS = 200 * MILLI;
+    private static final long TIMEOUT_NANOS = 10 * LifecycleSettings.SECOND;
     private static final int SHOWN_BYTES = 240;
 
     /** One direction. */
@@ -83,6 +84,8 @@ final class SimConnection {
 
     /** Whether nothing more reaches the opener, as after a firewall has forgotten the connection. */
     private boolean isDeaf;
+
+    private long deafNanos;
 
     /** @param address the node, or the balancer before it */
     SimConnection(ClientRun run, ConnectionPool pool, NodeId address, StoreHost node) {
@@ -177,6 +180,7 @@ final class SimConnection {
                 && request.contains(ApiRoute.SUBSCRIPTIONS.path())
                 && head != null
                 && head.isOk()
+                && !server.hasEnded()
                 && exchange.isOpen();
     }
 
@@ -195,8 +199,11 @@ final class SimConnection {
             client.cost().sends();
             client.sends(request);
             run.progress().contacts(client, node, request);
-            if (server != null && server.hasEnded()) {
-                // A power loss leaves idle connections half open, so the next request on each is lost.
+            if ((server != null && server.hasEnded()) || (isDeaf && now() - deafNanos < TIMEOUT_NANOS)) {
+                // A power loss leaves idle connections half open, so the next request on each is lost. So are those
+                // that follow a lost
+                // response on a stream: until its timeout, a write without a session cannot tell a loss from a slow
+                // node.
                 run.progress().lost(client);
             }
             lateNanos = client.losses().lateNanos(ClientSituation.REQUEST_LATE, request);
@@ -226,6 +233,7 @@ final class SimConnection {
         if (opener.host() instanceof ClientHost client && !breaks && !isDeaf) {
             breaks = client.losses().strikes(ClientSituation.RESPONSE_RESET, request);
             isDeaf = client.losses().strikes(ClientSituation.RESPONSE_LOST, request);
+            deafNanos = now();
             lateNanos = client.losses().lateNanos(ClientSituation.RESPONSE_LATE, request);
         }
         if (breaks) {
