@@ -43,6 +43,18 @@ class BackgroundRetryTest {
     }
 
     @Test
+    void a_pause_comes_before_the_next_attempt() {
+        CompletableFuture<Thread> second = BackgroundRetry.run(
+                caller,
+                isFirst -> isFirst
+                        ? fail().thenApply(never -> Thread.currentThread())
+                        : CompletableFuture.completedFuture(Thread.currentThread()),
+                reason -> true);
+
+        assertThat(second).succeedsWithin(WAIT).isNotSameAs(Thread.currentThread());
+    }
+
+    @Test
     void an_attempt_that_the_close_has_ended_is_followed_by_one_more() {
         CompletableFuture<String> result = BackgroundRetry.run(
                 caller,
