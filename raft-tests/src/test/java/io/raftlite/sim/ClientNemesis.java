@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Executes the strikes of a {@link ClientPlan} one after the other. Beside them, it interrupts threads and closes clients. */
 final class ClientNemesis {
-    /** A node misses its leader after an election timeout or two, and checks for its removal once a second. */
+    /** A node misses its leader after an election timeout or two, and checks for its removal once a second. A learner needs two checks. */
     private static final long REMOVAL_NANOS = 3 * SECOND;
 
     private final ClientRun run;
@@ -93,10 +93,12 @@ final class ClientNemesis {
             removed = node;
             // A balancer keeps sending requests to the removed node.
             run.progress().disturb(run.plan().access().hasBalancer() ? 1_000 * SECOND : 0);
-            boolean isRemoved = operator.remove(node.id());
+            boolean isLearner = run.plan().seed() % 3 == 1;
+            boolean isRemoved = operator.remove(node.id(), isLearner);
+            run.count(ClientSituation.LEARNER_REMOVED, isRemoved && isLearner);
             run.count(ClientSituation.NODE_REMOVED, isRemoved);
             run.progress().disturb(0);
-            run.threads().sleep(REMOVAL_NANOS);
+            run.threads().sleep(REMOVAL_NANOS + (isLearner ? SECOND : 0));
             String path =
                     (run.plan().hasGroups() ? "/groups/" + run.restoredLedger().group() : "")
                             + ApiRoute.SUBSCRIPTIONS.path();

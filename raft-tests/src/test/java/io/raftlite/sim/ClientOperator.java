@@ -49,8 +49,9 @@ final class ClientOperator extends ProcessHost {
     }
 
     /** Returns whether the node was removed; blocks. */
-    boolean remove(NodeId node) {
-        return execute(admin -> admin.remove(node.value()));
+    boolean remove(NodeId node, boolean demotesFirst) {
+        return (!demotesFirst || execute(admin -> admin.demote(node.value())))
+                && execute(admin -> admin.remove(node.value()));
     }
 
     private boolean execute(OperatorMachine.Command command) {

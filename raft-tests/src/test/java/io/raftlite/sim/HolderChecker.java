@@ -101,6 +101,9 @@ final class HolderChecker {
     /** A lease outlives its holder's belief only if each acknowledged renewal is in an entry from after the request. */
     void acknowledged(String request, long sentNanos) {
         if (request.contains(ApiRoute.RENEW_LEASES.path())) {
+            run.count(
+                    ClientSituation.RENEWAL_FOUND_IN_THE_LOG,
+                    LEASE.matcher(request).find());
             LEASE.matcher(request)
                     .results()
                     .forEach(lease -> run.require(
