@@ -45,7 +45,7 @@ class ClientFaultsTest {
         requirePasses(runner, "64,ONLY_BALANCER,HANG,follower,keep", ClientSituation.BALANCER_CHOSE_A_BAD_NODE.name());
         requirePasses(runner, "1,ALL_ENDPOINTS,OUTAGE,leader,watch.*", "fault " + ClientFault.OUTAGE);
         requirePasses(runner, "2,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", "fault " + ClientFault.REMOVE);
-        requirePasses(runner, "7,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", ClientSituation.LEARNER_REMOVED.name());
+        requirePasses(runner, "34,ONLY_BALANCER,REMOVE,leader,keep.a.watch", ClientSituation.LEARNER_REMOVED.name());
     }
 
     private static void requirePasses(ClientSeedRunner runner, String plan, String reached) {
