@@ -10,10 +10,10 @@ final class CostChecker {
     private static final long WINDOW_NANOS = 10 * SECOND;
 
     /**
-     * In a window, in any run: up to 25 open requests, each of which tries four nodes twice a second. Failed attempts to connect count too, and a
+     * In a window, in any run: four ports are tried 25 times a second each, and more attempts may be in flight. Failed attempts to connect count too, and a
      * write on a batch stream counts as a request.
      */
-    private static final int MAX_IN_AN_OUTAGE = 2_000;
+    private static final int MAX_IN_AN_OUTAGE = 1_500;
 
     // In a window of a mild run, unless the client was just cut off.
     private static final int MAX_CONNECTIONS = 150;
