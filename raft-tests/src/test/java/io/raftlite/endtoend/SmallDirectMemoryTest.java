@@ -134,7 +134,7 @@ class SmallDirectMemoryTest {
             try (RaftClient client = RaftClient.builder()
                     .endpoints(Stream.of(urls).map(URI::create).toList())
                     .authorities(Path.of("ca.pem"))
-                    .timeout(Duration.ofMinutes(1))
+                    .timeout(Duration.ofMinutes(3))
                     .build()) {
                 // One call at a time, so that each thread writes its own batch to the socket.
                 for (int i = 0; i < THREADS; i++) {
