@@ -109,7 +109,7 @@ public record NodeResponse(
             return this;
         }
         JsonObject page = new JsonObject();
-        json.asMap().forEach(page::add);
+        json.entrySet().forEach(field -> page.add(field.getKey(), field.getValue()));
         page.addProperty("index", Long.parseLong(header));
         return new NodeResponse(from, status, location, page, done, each);
     }
