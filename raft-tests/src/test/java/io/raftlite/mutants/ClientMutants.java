@@ -111,11 +111,12 @@ final class ClientMutants {
                                 LEASES)
                         .in("4,ONLY_BALANCER,HANG,follower,keep"),
                 fault(
-                        "no session is opened after one could not be opened",
-                        "client/calls/SessionWriter.java",
-                        "isOpening = false;",
-                        "isOpening = reason != null;",
-                        TIME),
+                                "no session is opened after one could not be opened",
+                                "client/calls/SessionWriter.java",
+                                "isOpening = false;",
+                                "isOpening = reason != null;",
+                                TIME)
+                        .in("16,ALL_ENDPOINTS,OUTAGE,leader,write"),
                 fault(
                         "the last attempt of a call ignores the time that is left",
                         "client/http/ClientRequest.java",
@@ -123,11 +124,12 @@ final class ClientMutants {
                         "isOnce() ? left : usual",
                         TIME),
                 fault(
-                        "the pause between rounds of attempts is in the wrong unit",
-                        "client/calls/LeaderRequest.java",
-                        "later(TimeUnit.MILLISECONDS.toNanos(millis),",
-                        "later(millis,",
-                        BOUNDED),
+                                "the pause between rounds of attempts is in the wrong unit",
+                                "client/calls/LeaderRequest.java",
+                                "later(TimeUnit.MILLISECONDS.toNanos(millis),",
+                                "later(millis,",
+                                BOUNDED)
+                        .in("1,ALL_ENDPOINTS,OUTAGE,leader,read"),
                 fault(
                                 "a wait for a permit leaves its watch open if that begins late",
                                 "client/recipes/Permit.java",

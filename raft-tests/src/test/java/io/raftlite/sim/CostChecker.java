@@ -15,6 +15,9 @@ final class CostChecker {
      */
     private static final int MAX_IN_AN_OUTAGE = 1_500;
 
+    /** In a window, in any run. An attempt at a port that has just refused others needs no connection, but costs CPU time. */
+    private static final int MAX_ATTEMPTS = 4_000;
+
     // In a window of a mild run, unless the client was just cut off.
     private static final int MAX_CONNECTIONS = 150;
     private static final int MAX_REQUESTS = 400;
@@ -22,10 +25,23 @@ final class CostChecker {
     private final ClientHost host;
     private final Deque<Long> connections = new ArrayDeque<>();
     private final Deque<Long> requests = new ArrayDeque<>();
+    private final Deque<Long> attempts = new ArrayDeque<>();
     private long lastNanos;
 
     CostChecker(ClientHost host) {
         this.host = host;
+    }
+
+    void attempts() {
+        attempts.add(host.run.now());
+        while (attempts.element() < host.run.now() - WINDOW_NANOS) {
+            attempts.remove();
+        }
+        host.run.peak("most attempts in ten seconds", attempts.size());
+        host.run.require(
+                ClientRule.COST,
+                attempts.size() <= MAX_ATTEMPTS,
+                () -> "a client makes too many attempts: " + host.id());
     }
 
     void connects() {

@@ -70,6 +70,9 @@ final class SimCall {
     }
 
     Response execute() throws IOException {
+        if (SimJvm.current().host() instanceof ClientHost host) {
+            host.cost().attempts();
+        }
         startTimeout();
         try {
             return intercept(client.interceptors(), null, call.request(), this::connect);
