@@ -92,6 +92,40 @@ class SaturatedDiskTest {
         assertSuccessorServes(cluster, leader);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void small_writes_are_served_once_a_queue_has_stood_at_the_followers(long seed) {
+        Simulation cluster = cluster(seed, SLOW_RATE / 2);
+        SimServer leader = floodedFastLeader(cluster);
+        smallWrites.clear();
+
+        flood(cluster, leader, 20);
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(smallWrites).allSatisfy(write -> assertThat(write).isCompleted());
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void a_leader_whose_disk_hangs_behind_a_standing_queue_gives_way(long seed) {
+        Simulation cluster = cluster(seed, SLOW_RATE / 2);
+        SimServer leader = floodedFastLeader(cluster);
+
+        leader.storage().hold();
+        flood(cluster, leader, 8);
+
+        assertSuccessorServes(cluster, leader);
+    }
+
+    /** Returns the leader after its first window has drained. Its disk alone is fast, so its own writes show no overload. */
+    private SimServer floodedFastLeader(Simulation cluster) {
+        SimServer leader = cluster.awaitLeader();
+        leader.storage().limitRate(FAST_RATE);
+        flood(cluster, leader, 10);
+        assertThat(leader.isLeader()).isTrue();
+        return leader;
+    }
+
     private static Simulation cluster(long seed, long bytesPerSecond) {
         Simulation cluster = Simulation.of(3)
                 .seed(seed)
