@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,10 +30,14 @@ class IdleConnectionCloserTest {
     private final CompletableFuture<HttpServerExchange> answered = new CompletableFuture<>();
 
     private HttpServer start(int limit, Duration timeout) throws IOException {
+        return start(new IdleConnectionCloser(limit, timeout, timeout));
+    }
+
+    private HttpServer start(IdleConnectionCloser connections) throws IOException {
         return HttpServer.start(
                 new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
                 this::response,
-                new IdleConnectionCloser(limit, timeout, timeout));
+                connections);
     }
 
     private void response(HttpServerExchange exchange) {
@@ -163,6 +168,28 @@ class IdleConnectionCloserTest {
 
             assertThat(ask(stays ? holder : second, "/")).isEqualTo("ok");
             assertThat((stays ? second : holder).getInputStream().read()).isNegative();
+        } finally {
+            server.close();
+        }
+    }
+
+    @Test
+    void a_connection_counts_among_the_renewers_only_for_a_while_after_its_last_use() throws Exception {
+        Duration period = Duration.ofSeconds(6);
+        AtomicLong nanos = new AtomicLong();
+        IdleConnectionCloser connections =
+                new IdleConnectionCloser(10, Duration.ofMinutes(10), Duration.ofMinutes(10), nanos::get);
+        HttpServer server = start(connections);
+        try (Socket holder = connect();
+                Socket other = connect()) {
+            ask(holder, "/api/v1/leases/renew");
+            ask(other, "/");
+
+            nanos.addAndGet(period.toNanos());
+
+            assertThat(connections.renewersWithin(period)).isOne();
+            nanos.incrementAndGet();
+            assertThat(connections.renewersWithin(period)).isZero();
         } finally {
             server.close();
         }
