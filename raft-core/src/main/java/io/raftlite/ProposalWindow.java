@@ -108,22 +108,23 @@ final class ProposalWindow {
 
     /**
      * Returns whether the commits are slow. That begins when both they and our writes take half a disk stall timeout. Late commits
-     * alone may be due to distance, which needs a large window, so they count only with a standing queue. If only our writes are late, a shorter queue would hide from
-     * {@link DiskHandover} that another server should lead.
+     * alone may be due to distance, which needs a large window, so they count only with a standing queue. If only our writes are late, a
+     * shorter queue would hide from {@link DiskHandover} that another server should lead.
      *
-     * <p>It ends when the commits have been twice as fast for a while: the smaller window itself makes them faster.
+     * <p>It ends when the commits have been twice as fast for a while: the smaller window itself makes them faster. Those of far
+     * followers never are, so it also ends when our writes are that fast, and the smaller window is not full.
      */
     private boolean updateSlowness(long now) {
         long slowNanos = slowNanos();
         long commitNanos = server.stalls().commit().nanos(now);
+        long writeNanos = server.writeLatencyNanos(now);
         if (now >= slowUntilNanos) {
-            if (commitNanos < slowNanos
-                    || (server.writeLatencyNanos(now) < slowNanos && !hasStandingQueue(commitNanos))) {
+            if (commitNanos < slowNanos || (writeNanos < slowNanos && !hasStandingQueue(commitNanos))) {
                 return false;
             }
             slowLimitBytes = server.config().maxPendingBytes() / 4;
         }
-        if (commitNanos >= slowNanos / 2) {
+        if (commitNanos >= slowNanos / 2 && (writeNanos >= slowNanos / 2 || pendingBytes > slowLimitBytes)) {
             slowUntilNanos = now + 2 * slowNanos;
         }
         return true;

@@ -90,6 +90,28 @@ class ProposalWindowTest {
     }
 
     @Test
+    void the_window_opens_again_after_a_standing_queue_although_the_followers_are_far() {
+        fill();
+        leader.persistAll();
+        leader.matched(B, 0, leader.status().lastIndex() - 30);
+        pass(2_600);
+        fill();
+        storedBy(B);
+
+        for (int roundTrip = 0; roundTrip < 100; roundTrip++) {
+            for (int i = 0; i < 8; i++) {
+                pass(100);
+                admits(LARGE);
+                leader.persistAll();
+            }
+            pass(100);
+            storedBy(B);
+        }
+
+        assertThat(fill()).isEqualTo(57);
+    }
+
+    @Test
     void a_disk_that_is_slow_only_at_the_leader_does_not_shrink_the_window() {
         admits(LARGE);
         storedBy(B, C);
