@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 /**
  * Orders the connections that wait at a {@link ConnectionGate}. One thread uses it.
  *
- * <p>Five queues take turns, so that a flood in one of them starves no other: one for each {@link CallerKind}, and one for addresses
- * with few waiting connections. That one has the probes and operators that TLS hides, like the sparse flows of RFC 8290 "The Flow Queue
- * CoDel Packet Scheduler". Members and renewals get more turns. When a node stops, its clients must all get a new connection before their leases
+ * <p>Six queues take turns, so that a flood in one of them starves no other: one for each {@link CallerKind}, and two for addresses
+ * with few waiting connections, like the sparse flows of RFC 8290 "The Flow Queue CoDel Packet Scheduler". One of those has their
+ * renewals, because anybody can claim to renew. The other has the probes and operators that TLS hides. Members and renewals get more turns. When a node stops, its clients must all get a new connection before their leases
  * end, and their streams and probes would otherwise take half of the handshakes.
  *
  * <p>A queue is FIFO while it drains within about a second, and else LIFO. In a long FIFO queue, each caller would time out just as
@@ -40,20 +40,25 @@ final class AdmissionQueue<T> {
     }
 
     private final Queue members = new Queue();
+    private final Queue sparseRenewals = new Queue();
     private final Queue renewals = new Queue();
     private final Queue urgent = new Queue();
     private final Queue sparse = new Queue();
     private final Queue ordinary = new Queue();
-    private final List<Queue> queues = List.of(members, renewals, urgent, sparse, ordinary);
+    private final List<Queue> queues = List.of(members, sparseRenewals, renewals, urgent, sparse, ordinary);
     private final List<Queue> turns = new ArrayList<>();
     private final Map<InetAddress, Integer> countByAddress = new HashMap<>();
     private int nextTurn;
+
+    /** Urgent slots have their own position, or they could always skip the turns of the ordinary callers. */
+    private int nextUrgentTurn;
+
     private int size;
 
     AdmissionQueue() {
         for (Queue other : List.of(urgent, sparse, ordinary)) {
             for (int i = 0; i < PRIORITY_TURNS; i++) {
-                turns.addAll(List.of(members, renewals));
+                turns.addAll(List.of(members, sparseRenewals, renewals));
             }
             turns.add(other);
         }
@@ -64,7 +69,7 @@ final class AdmissionQueue<T> {
         Queue queue =
                 switch (kind) {
                     case MEMBER -> members;
-                    case RENEWAL -> renewals;
+                    case RENEWAL -> ofAddress <= MAX_SPARSE ? sparseRenewals : renewals;
                     case URGENT -> urgent;
                     case ORDINARY -> ofAddress <= MAX_SPARSE ? sparse : ordinary;
                 };
@@ -88,16 +93,24 @@ final class AdmissionQueue<T> {
      */
     void admitNext(boolean onlyUrgent, Predicate<T> admit) {
         for (int i = 0; i < turns.size(); i++) {
-            Queue queue = turns.get(nextTurn);
-            nextTurn = (nextTurn + 1) % turns.size();
+            Queue queue = takeTurn(onlyUrgent);
             if (!queue.entries.isEmpty() && !(onlyUrgent && (queue == sparse || queue == ordinary))) {
-                boolean isLong = queue != renewals && queue.entries.size() > ALWAYS_FIFO + queue.admitted;
+                boolean isLong = queue != renewals
+                        && queue != sparseRenewals
+                        && queue.entries.size() > ALWAYS_FIFO + queue.admitted;
                 if (admit.test(uncount(isLong ? queue.entries.removeLast() : queue.entries.removeFirst()))) {
                     queue.admitted++;
                 }
                 return;
             }
         }
+    }
+
+    private Queue takeTurn(boolean isUrgent) {
+        int turn = isUrgent ? nextUrgentTurn++ : nextTurn++;
+        nextUrgentTurn %= turns.size();
+        nextTurn %= turns.size();
+        return turns.get(turn);
     }
 
     /** Notes that a fraction of a second has passed. */

@@ -68,6 +68,34 @@ class AdmissionQueueTest {
     }
 
     @Test
+    void a_flood_of_renewals_does_not_starve_the_others_at_a_thread_that_lags() {
+        add(CallerKind.RENEWAL, 10_000);
+
+        List<String> admitted = new ArrayList<>();
+        for (int round = 0; round < 100; round++) {
+            queue.add("other", CallerKind.ORDINARY, OPERATOR);
+            admitted.addAll(admitWhileLagging());
+        }
+
+        assertThat(admitted.subList(admitted.size() / 2, admitted.size())).contains("other");
+    }
+
+    @Test
+    void a_renewal_from_a_quiet_address_does_not_wait_behind_a_flood_of_renewals() {
+        add(CallerKind.RENEWAL, 10_000);
+        queue.add("holder", CallerKind.RENEWAL, OPERATOR);
+
+        assertThat(admit(2 * (AdmissionQueue.MAX_SPARSE + 1), true)).contains("holder");
+    }
+
+    /** Takes the slots of one round, in the order of the gate. */
+    private List<String> admitWhileLagging() {
+        List<String> admitted = admit(AdmissionQuota.PER_ROUND_IF_LAGGING, false);
+        admitted.addAll(admit(AdmissionQuota.PER_ROUND, true));
+        return admitted;
+    }
+
+    @Test
     void renewals_get_most_turns_beside_the_other_connections_of_their_clients() {
         add(CallerKind.URGENT, 100);
         add(CallerKind.RENEWAL, 100);
