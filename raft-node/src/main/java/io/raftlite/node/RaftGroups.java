@@ -205,7 +205,7 @@ public final class RaftGroups implements AutoCloseable {
                         host.budgets().clients(),
                         this::handler,
                         api -> builder.web.apply(this, api),
-                        groups.stopping());
+                        groups.keepAliveEnded());
         host.serve(new GroupRouter(name -> handler(name).map(HttpHandler.class::cast), pages));
         if (managed.isPresent()) {
             managed.get().start();

@@ -27,10 +27,12 @@ import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node A of two stops while a crowd renews leases at it over TLS. It drains until the test interrupts it. */
+@Tag("faults")
 class StoppingCrowdTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final int CROWD = 25;
@@ -60,7 +62,7 @@ class StoppingCrowdTest {
         }
         closer.start();
         OkHttpClient monitor = client();
-        await().atMost(WAIT).until(() -> "close".equals(probe(monitor).get("Connection")));
+        await().atMost(WAIT).until(() -> probe(monitor).get(Forwarding.STOPPING_HEADER) != null);
     }
 
     @AfterEach
@@ -72,19 +74,17 @@ class StoppingCrowdTest {
     }
 
     @Test
-    void a_stopping_node_asks_each_renewer_to_leave() throws IOException {
+    void a_stopping_node_asks_a_crowd_to_leave_and_closes_connections_only_after_it_has() throws IOException {
         try (Response response = renew(crowd.get(0))) {
             assertThat(response.header(Forwarding.STOPPING_HEADER)).isEqualTo("true");
-        }
-    }
-
-    @Test
-    void a_stopping_node_keeps_a_connection_of_a_crowd_after_a_renewal_but_after_no_other_request() throws IOException {
-        try (Response response = renew(crowd.get(0))) {
             assertThat(response.header("Connection")).isNotEqualTo("close");
         }
+        assertThat(probe(crowd.get(0)).get("Connection")).isNotEqualTo("close");
 
-        assertThat(probe(crowd.get(0)).get("Connection")).isEqualTo("close");
+        crowd.forEach(client -> client.connectionPool().evictAll());
+
+        OkHttpClient monitor = client();
+        await().atMost(WAIT).until(() -> "close".equals(probe(monitor).get("Connection")));
     }
 
     private RaftNode start(String id, Duration drain) throws IOException, NodeException {

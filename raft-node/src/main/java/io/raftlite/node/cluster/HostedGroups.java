@@ -40,7 +40,7 @@ public final class HostedGroups {
     private final LeaderBalancer balancer;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final FutureCopies<Void> stoppedCopies = new FutureCopies<>(stopped);
-    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
+    private final CompletableFuture<Void> keepAliveEnded = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile boolean isClosed;
 
@@ -103,9 +103,9 @@ public final class HostedGroups {
         return closed;
     }
 
-    /** Completes when the node begins to stop. */
-    public CompletionStage<Void> stopping() {
-        return stopping;
+    /** Completes when the stopping node begins to close the connections of its clients. */
+    public CompletionStage<Void> keepAliveEnded() {
+        return keepAliveEnded;
     }
 
     /** Starts a group. Groups with other names start and stop meanwhile. */
@@ -212,7 +212,6 @@ public final class HostedGroups {
             isClosed = true;
             balancer.close();
         }
-        stopping.complete(null);
         // The groups that run hand over their leadership first, because a start may take long.
         closeGroups();
         awaitOthers(name -> true);
@@ -228,7 +227,9 @@ public final class HostedGroups {
 
     private void closeGroups() {
         List<RunningGroup> all = List.copyOf(groups.values());
-        Shutdown.close(host, all.stream().map(RunningGroup::parts).toList(), /* endsHost= */ true);
+        Runnable endKeepAlive = () -> keepAliveEnded.complete(null);
+        Shutdown.close(host, all.stream().map(RunningGroup::parts).toList(), /* endsHost= */ true, endKeepAlive);
+        endKeepAlive.run();
         // Another thread may be closing a group already, whose members and clients still need the port.
         all.forEach(RunningGroup::awaitClosed);
     }

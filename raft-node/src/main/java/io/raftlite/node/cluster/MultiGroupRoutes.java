@@ -119,7 +119,7 @@ public final class MultiGroupRoutes implements ResponseContext {
             MemoryBudgets memory,
             Function<String, Optional<NodeHandler>> handlers,
             UnaryOperator<HttpHandler> web,
-            CompletionStage<?> stopping) {
+            CompletionStage<?> keepAliveEnded) {
         List<Route> routes = new ArrayList<>(List.of(
                 new Route(Permission.READ, "GET", ApiRoute.INDEX.path(), this::index),
                 new Route(
@@ -190,7 +190,7 @@ public final class MultiGroupRoutes implements ResponseContext {
                 web.apply(filters.withRights(new Dashboard(forwarding))), "the handler that web returns");
         AdmissionFilter admission = filters.admission(BatchConnection.before(all, batches, memory));
         // Clients of groups that run elsewhere pass only this filter, and must leave a stopping node too.
-        var unused = stopping.thenRun(admission::endKeepAlive);
+        var unused = keepAliveEnded.thenRun(admission::endKeepAlive);
         HttpHandler clients = filters.certified(admission);
         HttpHandler members = filters.guard().beforeMembers(this, this::noRoute);
         HttpHandler nodes = filters.guard().beforeMembers(this, links.handler());

@@ -525,7 +525,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
 
     @Override
     public void close() {
-        Shutdown.close(host, List.of(parts()), host.isPlain());
+        Shutdown.close(host, List.of(parts()), host.isPlain(), () -> {});
     }
 
     private CompletableFuture<Applied> writeHere(BiConsumer<Replica, CompletableFuture<Applied>> call) {

@@ -71,13 +71,16 @@ public final class Shutdown {
     /** Whether the host's port closes with these groups. */
     private final boolean endsHost;
 
+    private final Runnable onKeepAliveEnd;
+
     /** The timeout of each step that waits for other nodes, or for clients. */
     private final Duration timeout;
 
     private boolean isInterrupted;
 
-    private Shutdown(NodeHost host, List<Group> groups, boolean endsHost) {
+    private Shutdown(NodeHost host, List<Group> groups, boolean endsHost, Runnable onKeepAliveEnd) {
         this.endsHost = endsHost;
+        this.onKeepAliveEnd = onKeepAliveEnd;
         this.host = host;
         this.groups = groups;
         this.timeout = host.config().electionTimeout().multipliedBy(2);
@@ -87,11 +90,12 @@ public final class Shutdown {
      * Closes the groups that no other thread closes already; with its group, a plain host too.
      *
      * @param endsHost whether the host has no other group, and closes next
+     * @param onKeepAliveEnd runs when the groups end keep-alive; not if all of them were closing already
      */
-    public static void close(NodeHost host, Collection<Group> all, boolean endsHost) {
+    public static void close(NodeHost host, Collection<Group> all, boolean endsHost, Runnable onKeepAliveEnd) {
         List<Group> groups = all.stream().filter(group -> group.lifecycle.ask()).toList();
         if (!groups.isEmpty()) {
-            new Shutdown(host, groups, endsHost).run();
+            new Shutdown(host, groups, endsHost, onKeepAliveEnd).run();
         }
     }
 
@@ -99,7 +103,7 @@ public final class Shutdown {
     public static void abandon(NodeHost host, Group group) {
         if (group.lifecycle.ask()) {
             group.lifecycle.stopServing();
-            new Shutdown(host, List.of(group), /* endsHost= */ false).run();
+            new Shutdown(host, List.of(group), /* endsHost= */ false, () -> {}).run();
         }
     }
 
@@ -151,16 +155,20 @@ public final class Shutdown {
 
     /** Leaves the work to the other members, and completes the open requests. */
     private void leave() throws InterruptedException {
-        long begunNanos = System.nanoTime();
-        setKeepsRenewers(hasCrowd());
-        for (Group group : groups) {
-            group.clients.ifPresent(AdmissionFilter::endKeepAlive);
-            group.hooks.endTasks();
+        long moveDeadlineNanos = System.nanoTime() + MOVE_TIMEOUT.toNanos();
+        boolean servesCrowd = hasCrowd();
+        if (servesCrowd) {
+            groups.forEach(group -> group.clients.ifPresent(AdmissionFilter::announceStop));
+        } else {
+            endKeepAlive();
         }
+        groups.forEach(group -> group.hooks.endTasks());
         each(APPLICATION_TIMEOUT, (group, deadline) -> group.hooks.awaitTasks(deadline));
         transferLeadership();
+        if (servesCrowd) {
+            serveCrowd(moveDeadlineNanos);
+        }
         drain(host.config().settings().drain());
-        awaitCrowd(begunNanos + MOVE_TIMEOUT.toNanos());
         if (host.isPlain() && host.server().isPresent()) {
             closePort(host.server().get(), groups.get(0));
         }
@@ -226,15 +234,14 @@ public final class Shutdown {
     /**
      * Serves the renewals of a crowd until its clients have connections to other nodes. In a rolling restart, the last node has nearly all of
      * them, and the others are cold: those could not shake hands with all before their leases end.
+     *
+     * <p>Every connection stays open meanwhile. A write may use that of the renewals, and after {@code Connection: close} a client closes all
+     * its idle ones.
      */
-    private void awaitCrowd(long moveDeadlineNanos) throws InterruptedException {
-        if (!hasCrowd()) {
-            setKeepsRenewers(false);
-            return;
-        }
+    private void serveCrowd(long moveDeadlineNanos) throws InterruptedException {
         logger.info("{} [STATE] still renews the leases of its clients while they move", name());
         awaitNoCrowd(moveDeadlineNanos);
-        setKeepsRenewers(false);
+        endKeepAlive();
         awaitNoCrowd(System.nanoTime() + RENEWAL_PERIOD.toNanos());
         // This node may have been elected meanwhile.
         transferLeadership();
@@ -246,8 +253,9 @@ public final class Shutdown {
         }
     }
 
-    private void setKeepsRenewers(boolean keeps) {
-        groups.forEach(group -> group.clients.ifPresent(clients -> clients.setKeepsRenewers(keeps)));
+    private void endKeepAlive() {
+        groups.forEach(group -> group.clients.ifPresent(AdmissionFilter::endKeepAlive));
+        onKeepAliveEnd.run();
     }
 
     private boolean hasCrowd() {

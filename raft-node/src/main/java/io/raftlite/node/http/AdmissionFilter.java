@@ -34,8 +34,8 @@ public final class AdmissionFilter implements HttpHandler {
     private final ResponseContext context;
     private final HttpHandler next;
     private final AtomicInteger inFlight = new AtomicInteger();
+    private volatile boolean announcesStop;
     private volatile boolean endsKeepAlive;
-    private volatile boolean keepsRenewers;
     private volatile long lastRequestNanos;
 
     public AdmissionFilter(
@@ -53,9 +53,11 @@ public final class AdmissionFilter implements HttpHandler {
         if (endsKeepAlive) {
             lastRequestNanos = System.nanoTime();
             GoAway.markDue(exchange);
+        }
+        if (announcesStop || endsKeepAlive) {
             exchange.getResponseHeaders().put(STOPPING, "true");
         }
-        if (isTooMany || (endsKeepAlive && !(keepsRenewers && Exchanges.isRenewal(exchange)))) {
+        if (isTooMany || endsKeepAlive) {
             exchange.setPersistent(false);
         }
         if ((refusal.isPresent() || isTooMany) && HEALTH.contains(exchange.getRelativePath())) {
@@ -101,11 +103,6 @@ public final class AdmissionFilter implements HttpHandler {
         next.handleRequest(exchange);
     }
 
-    /** Sets whether a connection stays open after a renewal, although keep-alive has ended. */
-    public void setKeepsRenewers(boolean keeps) {
-        keepsRenewers = keeps;
-    }
-
     /**
      * Counts a batch of a {@link BatchConnection} as a request in flight, so that the limit applies and a shutdown
      * waits for it. Returns false if it must come as an HTTP request instead, whose response says why.
@@ -127,6 +124,11 @@ public final class AdmissionFilter implements HttpHandler {
 
     public int inFlight() {
         return inFlight.get();
+    }
+
+    /** Asks clients to renew their leases at other nodes, but keeps their connections. */
+    public void announceStop() {
+        announcesStop = true;
     }
 
     /** Ends each connection with its next response, so that clients go to other nodes. */
