@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
 /**
@@ -54,21 +56,36 @@ class CentralBundleTest {
     void prepare() throws Exception {
         clone = PrivateMaven.cloneInto(home);
         maven = new PrivateMaven(home.resolve("repository"));
-        // Should the first option ever stop working, the second one sends the upload to a closed port.
-        deploy =
-                "mvn -B -T1 -Pcentral -DskipTests -Dspotless.check.skip deploy -DskipUpload -DcentralBaseUrl=http://127.0.0.1:"
-                        + FreePorts.next();
+        // Should skipUpload ever stop working, the addresses send a release or a snapshot to a closed port.
+        String closed = "http://127.0.0.1:" + FreePorts.next();
+        String options = " -B -DskipUpload -DcentralBaseUrl=" + closed + " -DcentralSnapshotsUrl=" + closed;
+        // The profile "users" would add the Javadoc, which "central" must do by itself.
+        deploy = documentedCommand() + options + " -P-users -Dspotless.check.skip";
     }
 
-    @Test
-    void the_profile_names_each_missing_property() throws InterruptedException {
-        assertThat(maven.run(clone, deploy, 1)).contains("Add -Dcentral.url=", "Add -Dcentral.developer=");
+    /** Returns the command that the owner is told to run, without its two properties. */
+    static String documentedCommand() throws IOException {
+        return Readme.read(".github/CONTRIBUTING.md").section("A release").mavenCommands().stream()
+                .filter(command -> command.contains("-Pcentral"))
+                .map(command -> command.replaceAll(" -Dcentral\\.\\S+", ""))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The BOM has its own copy of the rules, and fails first in a build of all modules. */
+    @ParameterizedTest
+    @ValueSource(strings = {"raft-bom", "raft-lite"})
+    void the_profile_names_each_missing_property_and_refuses_a_snapshot(String module) throws Exception {
+        setVersion(VERSION + "-SNAPSHOT");
+
+        assertThat(maven.run(clone, deploy + " -pl :" + module, 1))
+                .contains("Add -Dcentral.url=", "Add -Dcentral.developer=", "cannot be a snapshot");
     }
 
     @Test
     void the_bundle_has_every_artifact_with_its_metadata_signature_and_checksums() throws Exception {
         maven.setVariable("MAVEN_GPG_KEY", createKey());
-        setVersion();
+        setVersion(VERSION);
         // These are global settings, so the user's mirrors and proxies still apply.
         Path settings = Files.writeString(
                 home.resolve("settings.xml"),
@@ -84,6 +101,9 @@ class CentralBundleTest {
             }
             checkArtifact(group, "raft-bom", ".pom");
             checkArtifact(group, "raft-lite", ".pom");
+            try (Stream<Path> artifacts = Files.list(group)) {
+                assertThat(artifacts).hasSize(LIBRARIES.size() + 2);
+            }
             assertThat(read(pom(group, "raft-bom"), "count(dependencyManagement//dependency)"))
                     .isEqualTo("" + LIBRARIES.size());
             assertThat(read(pom(group, "raft-client"), "dependencies/dependency[artifactId='raft-common']/version"))
@@ -115,12 +135,11 @@ class CentralBundleTest {
         SystemCommand.run(command.toArray(String[]::new));
     }
 
-    /** Central takes no snapshot. */
-    private void setVersion() throws Exception {
-        String version = read(clone.resolve("pom.xml"), "version");
+    private void setVersion(String version) throws Exception {
+        String old = read(clone.resolve("pom.xml"), "version");
         for (Path pom : find(clone, "pom.xml")) {
             Files.writeString(
-                    pom, Files.readString(pom).replaceFirst("<version>" + version + "<", "<version>" + VERSION + "<"));
+                    pom, Files.readString(pom).replaceFirst("<version>" + old + "<", "<version>" + version + "<"));
         }
     }
 
@@ -138,6 +157,12 @@ class CentralBundleTest {
         Path pom = pom(group, artifact);
         for (String ending : endings) {
             checkFile(pom.resolveSibling(artifact + "-" + VERSION + ending));
+        }
+        try (Stream<Path> files = Files.list(pom.getParent())) {
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .as("Central never deletes a file, so it must get no other")
+                    .filteredOn(name -> !name.matches(".*\\.(asc|md5|sha\\d+)"))
+                    .hasSameSizeAs(endings);
         }
         for (String element :
                 List.of("groupId", "name", "description", "licenses/license/name", "licenses/license/url")) {
