@@ -11,8 +11,6 @@ jobs:
   publish:
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    env:
-      HAS_CENTRAL: ${{ secrets.CENTRAL_PASSWORD != '' && secrets.MAVEN_GPG_KEY != '' }}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -22,9 +20,6 @@ jobs:
         with:
           distribution: temurin
           java-version: "17"
-          server-id: central # Writes a settings.xml that reads these two variables.
-          server-username: CENTRAL_USERNAME
-          server-password: CENTRAL_PASSWORD
       - run: mvn -B -ntp verify
       - run: .ci/assets "${GITHUB_REF_NAME#v}"
       - run: >
@@ -32,6 +27,28 @@ jobs:
           --notes "[What has changed, and how to upgrade]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/raft-node/docs/reference/upgrading.md)"
         env:
           GH_TOKEN: ${{ github.token }}
+
+  # A job of its own can be run again alone: the other one would fail, because the release exists.
+  central:
+    needs: publish
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    env:
+      # With only some of the secrets, the upload fails, and is not skipped.
+      HAS_CENTRAL: ${{ secrets.CENTRAL_USERNAME != '' || secrets.CENTRAL_PASSWORD != '' || secrets.MAVEN_GPG_KEY != '' }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+          server-id: central # Writes a settings.xml that reads these two variables.
+          server-username: CENTRAL_USERNAME
+          server-password: CENTRAL_PASSWORD
       - name: Upload to Maven Central
         if: env.HAS_CENTRAL == 'true'
         run: >
