@@ -44,6 +44,12 @@ class PublishWorkflowTest {
         assertThat(read(file)).doesNotContain("autoPublish");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"pom.xml", "raft-core/bom/pom.xml"})
+    void the_profile_refuses_maven_4_which_would_upload_nothing(String pom) throws IOException {
+        assertThat(read(pom)).containsPattern("<requireMavenVersion>\\s*<version>\\(,3\\.99]<");
+    }
+
     private static String uploadJob() throws IOException {
         return Stream.of(read(WORKFLOW).split("\\n  (?=\\w+:)"))
                 .filter(job -> job.contains("-Pcentral"))
