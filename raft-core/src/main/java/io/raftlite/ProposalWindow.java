@@ -7,7 +7,7 @@ import java.util.List;
  * Turns the proposals of one leader into entries, while the bytes that wait to be applied are below the limit.
  *
  * <p>Small commands, such as the renewal of a lease, must neither be refused because of large ones, nor time out behind them. So large
- * commands are refused from seven eighths of the limit on. While the commits are slow, they get only what is applied in half a disk
+ * commands are refused from seven eighths of the limit on. While commands are slow, they get only what is applied in half a disk
  * stall timeout, between a 64th and a quarter of the limit. Groups that share a disk thus divide it without knowing of each other.
  */
 final class ProposalWindow {
@@ -24,10 +24,10 @@ final class ProposalWindow {
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private long pendingBytes;
 
-    /** Until when the commits count as slow. */
+    /** Until when commands count as slow. */
     private long slowUntilNanos = Long.MIN_VALUE;
 
-    /** The limit for large commands while the commits are slow. */
+    /** The limit for large commands while commands are slow. */
     private long slowLimitBytes;
 
     ProposalWindow(Server server) {
@@ -87,7 +87,7 @@ final class ProposalWindow {
                 refuse(
                         firstRequest,
                         batch.size(),
-                        largeLimit + " for large commands" + (isSlow ? " while commits are slow" : ""));
+                        largeLimit + " for large commands" + (isSlow ? " while commands are slow" : ""));
                 return;
             }
         }
@@ -107,34 +107,45 @@ final class ProposalWindow {
     }
 
     /**
-     * Returns whether the commits are slow. That begins when both they and our writes take half a disk stall timeout. Late commits
-     * alone may be due to distance, which needs a large window, so they count only with a standing queue. If only our writes are late, a
-     * shorter queue would hide from {@link DiskHandover} that another server should lead.
+     * Returns whether commands are slow. That begins when both the commits and our writes take half a disk stall timeout, or with a standing
+     * queue. Late commits alone may be due to distance, which needs a large window.
      *
-     * <p>It ends when the commits have been twice as fast for a while: the smaller window itself makes them faster. Those of far
-     * followers never are, so it also ends when our writes are that fast, and the smaller window is not full.
+     * <p>It ends when one of the two has been twice as fast for a while: the smaller window itself makes them faster. But it goes on while
+     * that window is full, and four times as much would be slow. If only our writes are late, it ends all the same, or the short queue
+     * would hide from {@link DiskHandover} that another server should lead.
      */
     private boolean updateSlowness(long now) {
         long slowNanos = slowNanos();
         long commitNanos = server.stalls().commit().nanos(now);
         long writeNanos = server.writeLatencyNanos(now);
-        if (now >= slowUntilNanos) {
-            if (commitNanos < slowNanos || (writeNanos < slowNanos && !hasStandingQueue(commitNanos))) {
+        long bothNanos = Math.min(commitNanos, writeNanos);
+        boolean begins = now >= slowUntilNanos;
+        if (begins) {
+            if (bothNanos < slowNanos && !hasStandingQueue(now)) {
                 return false;
             }
             slowLimitBytes = server.config().maxPendingBytes() / 4;
         }
-        if (commitNanos >= slowNanos / 2 && (writeNanos >= slowNanos / 2 || pendingBytes > slowLimitBytes)) {
+        boolean areOnlyOurWritesLate = writeNanos >= slowNanos / 2 && commitNanos < writeNanos / 4;
+        boolean staysFull = pendingBytes > slowLimitBytes && oldestWaitNanos(now) >= slowNanos / 4;
+        if (begins || bothNanos >= slowNanos / 2 || (staysFull && !areOnlyOurWritesLate)) {
             slowUntilNanos = now + 2 * slowNanos;
         }
         return true;
     }
 
-    /** Returns whether a command behind many bytes has used half of its timeout, as when the CPU or the disks of the followers are the limit. */
-    private boolean hasStandingQueue(long commitNanos) {
-        return commitNanos >= server.config().requestTimeout().toNanos() / 2
-                && !pending.isEmpty()
-                && pending.element().aheadBytes > server.config().maxPendingBytes() / 4;
+    /**
+     * Returns whether a command behind many bytes has used a quarter of its timeout, as when the CPU, the state machine or the disks of the
+     * followers are the limit. With the defaults, a full window takes four round trips, so distance counts only above 300 ms.
+     */
+    private boolean hasStandingQueue(long now) {
+        return !pending.isEmpty()
+                && pending.element().aheadBytes > server.config().maxPendingBytes() / 4
+                && oldestWaitNanos(now) >= server.config().requestTimeout().toNanos() / 4;
+    }
+
+    private long oldestWaitNanos(long now) {
+        return pending.isEmpty() ? 0 : now - pending.element().sinceNanos;
     }
 
     private long slowNanos() {

@@ -37,7 +37,7 @@ class ProposalWindowTest {
         pass(1_100);
 
         assertThat(fill()).isEqualTo(16);
-        assertThat(leader.failure(requests)).hasMessageContaining("while commits are slow");
+        assertThat(leader.failure(requests)).hasMessageContaining("while commands are slow");
         assertThat(admits("small")).isTrue();
     }
 
@@ -77,7 +77,7 @@ class ProposalWindowTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2000, true", "2600, false"})
+    @CsvSource({"1200, true", "1400, false"})
     void a_standing_queue_shrinks_the_window_although_our_disk_is_fast(long millis, boolean admitsLarge) {
         fill();
         leader.persistAll();
@@ -87,6 +87,44 @@ class ProposalWindowTest {
 
         assertThat(admits(LARGE)).isEqualTo(admitsLarge);
         assertThat(admits("small")).isTrue();
+    }
+
+    @Test
+    void a_queue_that_stands_between_the_commit_and_the_state_machine_shrinks_the_window_too() {
+        for (int i = 0; i < 30; i++) {
+            admits(LARGE);
+        }
+        leader.persistAll();
+        fill();
+        storedBy(B, C);
+
+        pass(1_400);
+
+        assertThat(leader.status().commitIndex()).isEqualTo(leader.status().lastIndex());
+        assertThat(admits(LARGE)).isFalse();
+        assertThat(admits("small")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 57", "400, 17"})
+    void a_full_small_window_opens_only_if_the_large_one_would_not_be_slow(long millis, int admitted) {
+        fill();
+        leader.persistAll();
+        leader.matched(B, 0, leader.status().lastIndex() - 30);
+        pass(1_400);
+        fill();
+        storedBy(B);
+
+        for (int commit = 0; commit < 40; commit++) {
+            fill();
+            leader.persistAll();
+            pass(millis);
+            fill();
+            leader.persistAll();
+            storedBy(B);
+        }
+
+        assertThat(fill()).isEqualTo(admitted);
     }
 
     @Test
