@@ -11,6 +11,7 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
 import io.undertow.util.SameThreadExecutor;
+import io.undertow.util.WorkerUtils;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -179,8 +180,10 @@ public final class StoreExtension implements BeforeEachCallback, AfterEachCallba
             handler.handleRequest(exchange);
         } else {
             Runnable late = () -> exchange.dispatch(SameThreadExecutor.INSTANCE, handler);
-            exchange.dispatch(SameThreadExecutor.INSTANCE, () -> exchange.getIoThread()
-                    .executeAfter(late, delay.toMillis(), TimeUnit.MILLISECONDS));
+            exchange.dispatch(
+                    SameThreadExecutor.INSTANCE,
+                    () -> WorkerUtils.executeAfter(
+                            exchange.getIoThread(), late, delay.toMillis(), TimeUnit.MILLISECONDS));
         }
     }
 

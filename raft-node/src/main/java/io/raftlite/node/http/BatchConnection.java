@@ -9,6 +9,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import io.undertow.util.Methods;
 import io.undertow.util.Protocols;
+import io.undertow.util.WorkerUtils;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.BufferUnderflowException;
@@ -159,7 +160,7 @@ public final class BatchConnection {
         }
         wasIncomplete = head.position() > 0;
         found.clear();
-        check = connection.getIoThread().executeAfter(this::check, CHECK_SECONDS, TimeUnit.SECONDS);
+        check = WorkerUtils.executeAfter(connection.getIoThread(), this::check, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
     private void readable(StreamSourceChannel source) {

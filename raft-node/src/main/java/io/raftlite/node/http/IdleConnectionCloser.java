@@ -5,6 +5,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.StatusCodes;
+import io.undertow.util.WorkerUtils;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,9 +53,8 @@ final class IdleConnectionCloser {
         private TrackedConnection(SocketAddress from, StreamConnection connection) {
             this.from = from;
             this.connection = connection;
-            this.deadline = connection
-                    .getIoThread()
-                    .executeAfter(this::close, firstRequestTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            this.deadline = WorkerUtils.executeAfter(
+                    connection.getIoThread(), this::close, firstRequestTimeout.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         /** Returns whether all responses were sent. The rest of a request body may still be in flight. */
@@ -77,9 +77,8 @@ final class IdleConnectionCloser {
             if (leftNanos <= 0 || !connection.isOpen()) {
                 close();
             } else {
-                deadline = connection
-                        .getIoThread()
-                        .executeAfter(() -> closeIfSilent(stream), leftNanos, TimeUnit.NANOSECONDS);
+                deadline = WorkerUtils.executeAfter(
+                        connection.getIoThread(), () -> closeIfSilent(stream), leftNanos, TimeUnit.NANOSECONDS);
             }
         }
 

@@ -13,6 +13,7 @@ import io.raftlite.http.link.Timeouts;
 import io.raftlite.http.socket.Responder;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.StatusCodes;
+import io.undertow.util.WorkerUtils;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,11 +66,11 @@ public final class PendingJsonRequests {
                 && others.size() >= (quota.lane == Lane.BULK ? MAX_APPENDS : MAX_CONTROL)) {
             refuse(others.get(0), Refusal.replaced());
         }
-        XnioExecutor.Key timeout = exchange.getIoThread()
-                .executeAfter(
-                        () -> end(key, late -> Responder.noResponse(late.exchange)),
-                        timeouts.hold(quota.lane).toNanos(),
-                        TimeUnit.NANOSECONDS);
+        XnioExecutor.Key timeout = WorkerUtils.executeAfter(
+                exchange.getIoThread(),
+                () -> end(key, late -> Responder.noResponse(late.exchange)),
+                timeouts.hold(quota.lane).toNanos(),
+                TimeUnit.NANOSECONDS);
         open.put(key, new Pending(exchange, quota, request.term(), timeout));
         isUsed = true;
     }
