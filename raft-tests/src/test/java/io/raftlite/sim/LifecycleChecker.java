@@ -207,7 +207,7 @@ final class LifecycleChecker {
         return text(host, directory(name).resolve("group")).contains("first-index=" + GroupEntry.FROM_BACKUP + "\n");
     }
 
-    private static Path directory(String name) {
+    static Path directory(String name) {
         return name.equals(LifecycleProgram.PLAIN) ? MemoryVolume.DATA : GroupsDirectory.of(MemoryVolume.DATA, name);
     }
 

@@ -45,7 +45,7 @@ final class LifecycleDoctor {
     private final LifecycleOperator operator;
     private final Set<NodeId> replaced = new HashSet<>();
 
-    /** The nodes whose interrupted repair was repeated. */
+    /** The nodes for which it has run a repair, or repeated an interrupted one. */
     private final Set<NodeId> resumed = new HashSet<>();
 
     LifecycleDoctor(LifecycleRun run) {
@@ -131,7 +131,7 @@ final class LifecycleDoctor {
                     .member(node)
                     .filter(Member::isBarred)
                     .isPresent());
-            if (isBarred && resumed.add(node)) {
+            if ((isBarred || hasUnreadableUnboundCopy(node)) && resumed.add(node)) {
                 advise("repair " + node);
                 var unused = run.repairs().repair(node, () -> false);
                 return;
@@ -177,6 +177,17 @@ final class LifecycleDoctor {
                 operator.client().prune(name, node);
             }
         }
+    }
+
+    /** Such a member does not count as dead, because on an empty disk it would just join. Its log advises a repair. */
+    private boolean hasUnreadableUnboundCopy(NodeId node) {
+        LifecycleHost host = run.host(node);
+        return host.isDamaged()
+                && operator.liveGroups().stream()
+                        .filter(group -> group.isRunTime && group.copyAt(node).isEmpty())
+                        .filter(group -> host.volume().isDirectory(LifecycleChecker.directory(group.name)))
+                        .flatMap(group -> group.committed.member(node).stream())
+                        .anyMatch(member -> member.incarnation() == 0);
     }
 
     /** Follows the advice of the condition {@code founder-missing}. Without a log, there is no leader that could replace a founder. */

@@ -104,6 +104,17 @@ class LifecycleFaultsTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("search")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_repair_restores_a_founder_whose_identity_was_damaged_before_its_group_had_a_leader() {
+        LifecycleSeedRunner.Result result = new LifecycleSeedRunner(Map.of()).run(17990565310007L, 60);
+
+        assertThat(result.violation()).as(result::report).isEmpty();
+        assertThat(result.counts()).containsKey("operation REPAIR");
+    }
+
+    @Test
     void an_excuse_for_safety_fails_only_an_everyday_run() {
         LifecycleRun withDisasters = LifecycleRun.of(2);
         LifecycleRun everyday = LifecycleRun.of(3);
