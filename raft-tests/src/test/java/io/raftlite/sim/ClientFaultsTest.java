@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The shipped client at whole nodes, under faults. {@code -Draft.seed=N} runs one seed and prints its events, {@code -Draft.first=N} sets the
@@ -53,6 +55,16 @@ class ClientFaultsTest {
                 ClientSituation.FURTHER_SESSION_REFUSED.name(),
                 ClientSituation.IDLE_FURTHER_SESSION_EXPIRED.name(),
                 ClientSituation.FLOOD_KEPT_ITS_ORDER.name());
+    }
+
+    /** The removed node cannot begin the watch without a leader, and the client's pool has a connection to it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"17990565310019", "17990565310354"})
+    @Tag("long")
+    @Tag("search")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_watch_that_is_ahead_of_a_removed_node_leaves_it_behind_a_balancer(String seed) {
+        requirePasses(new ClientSeedRunner(Map.of()), seed, ClientSituation.NODE_REMOVED.name());
     }
 
     private static void requirePasses(ClientSeedRunner runner, String plan, String... reached) {
