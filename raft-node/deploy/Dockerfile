@@ -7,7 +7,7 @@
 # and without one, Docker kills a node after ten seconds.
 FROM eclipse-temurin:17-jre-jammy
 # After an upgrade, the directory may also have the archives of earlier versions.
-ARG VERSION=1.9.0
+ARG VERSION=1.10.0-SNAPSHOT
 ADD raft-lite-${VERSION}.tar.gz /tmp/raft-lite/
 RUN mv /tmp/raft-lite/* /opt/raft-lite \
     && mkdir /data \
