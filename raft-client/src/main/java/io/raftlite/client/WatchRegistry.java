@@ -46,7 +46,7 @@ final class WatchRegistry {
         }
         return begin(
                 range,
-                new WatchPosition(after, after > 0 ? cluster.caller().incarnation() : new KnownIncarnation()),
+                new WatchPosition(after, after > 0 ? cluster.leader().incarnation() : new KnownIncarnation()),
                 listener);
     }
 

@@ -3,11 +3,9 @@ package io.raftlite.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.client.batch.BatchCaller;
 import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Endpoints;
-import io.raftlite.client.http.HttpCaller;
 import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
@@ -39,9 +37,9 @@ class LeaderCallerTest {
         first.status("A", "leader", 3, 9, List.of(first.url(), second.url()));
         second.status("B", "leader", 4, 9, List.of(second.url(), third.url()));
         third.status("C", "leader", 5, 9, List.of(third.url()));
-        Endpoints endpoints = new Endpoints(List.of(first.url()));
-        try (HttpCaller caller = new HttpCaller(LIMIT, endpoints, FakeNode.noSecurity())) {
-            LeaderCaller leader = new LeaderCaller(new BatchCaller(caller), endpoints, LIMIT, LIMIT, LIMIT);
+        try (Handles handles = new Handles(LIMIT, first.url())) {
+            LeaderCaller leader = handles.open();
+            Endpoints endpoints = leader.order().endpoints();
 
             leader.send(REQUEST).join();
             awaitEndpoints(endpoints, List.of(first.url(), second.url()));

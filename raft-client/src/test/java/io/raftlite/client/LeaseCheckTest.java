@@ -43,7 +43,7 @@ class LeaseCheckTest {
             Field shared = LeaseRenewer.class.getDeclaredField("shared");
             shared.setAccessible(true);
             ShortOfMemory failing = new ShortOfMemory();
-            shared.set(client.coordination().renewers().of(client.cluster), failing);
+            shared.set(client.group.renewer(), failing);
             CompletableFuture<Void> lost = new CompletableFuture<>();
 
             client.lease(Duration.ofSeconds(1)).onLost(() -> lost.complete(null));

@@ -2,8 +2,10 @@ package io.raftlite.client.http;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import okhttp3.Request;
 import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster incarnation that a session, a version or a position belongs to. A new cluster at the same addresses counts the
@@ -15,6 +17,9 @@ import okhttp3.Response;
 public final class KnownIncarnation {
     private static final String HEADER = "X-Raft-Life";
 
+    /** The incarnation of the group, if this is the view of a handle; it then has the disks. */
+    private final @Nullable KnownIncarnation shared;
+
     private volatile String disks;
     private volatile boolean isReplaced;
 
@@ -24,20 +29,30 @@ public final class KnownIncarnation {
 
     /** @param disks the disk ids from a saved watch position */
     public KnownIncarnation(String disks) {
+        this(disks, null);
+    }
+
+    private KnownIncarnation(String disks, @Nullable KnownIncarnation shared) {
         this.disks = disks;
+        this.shared = shared;
+    }
+
+    /** Returns a view with the disks of this incarnation. The view counts as replaced only after a refusal of its own. */
+    public KnownIncarnation view() {
+        return new KnownIncarnation("", this);
     }
 
     public boolean isKnown() {
-        return !disks.isEmpty();
+        return !disks().isEmpty();
     }
 
     public String disks() {
-        return disks;
+        return shared == null ? disks : shared.disks;
     }
 
     void addHeaderTo(Request.Builder request) {
         if (isKnown()) {
-            request.header(HEADER, disks);
+            request.header(HEADER, disks());
         }
     }
 
@@ -52,14 +67,14 @@ public final class KnownIncarnation {
     /** Updates the disk ids from a successful response, unless they belong to another cluster. */
     public void update(String now) {
         // This runs for each command, so it writes only on a change.
-        if (!now.equals(disks) && isSameCluster(now)) {
-            disks = now;
+        if (!now.equals(disks()) && isSameCluster(now)) {
+            Objects.requireNonNullElse(shared, this).disks = now;
         }
     }
 
     /** Returns whether these disk ids are of this incarnation, or this one is not known yet. */
     public boolean isSameCluster(String now) {
-        return !isKnown() || now.equals(disks) || !Collections.disjoint(split(now), split(disks));
+        return !isKnown() || now.equals(disks()) || !Collections.disjoint(split(now), split(disks()));
     }
 
     private static List<String> split(String disks) {
@@ -69,9 +84,12 @@ public final class KnownIncarnation {
     /** Records that a node has refused this incarnation, because a new cluster has replaced it. */
     public void markReplaced() {
         isReplaced = true;
+        if (shared != null) {
+            shared.markReplaced();
+        }
     }
 
-    boolean isReplaced() {
+    public boolean isReplaced() {
         return isReplaced;
     }
 }

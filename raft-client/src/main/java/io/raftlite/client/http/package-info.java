@@ -4,7 +4,8 @@
  * <pre>
  *   {@link ClientRequest}      a request; {@link NodeResponse} and {@link HttpFailure} say how it has ended
  *   {@link RetryPolicy}        the step that calls, transfers and watches take after a failed attempt
- *   {@link HttpCaller}         has the connections and the threads of a client
+ *   {@link Connections}        the connections and the threads of a client
+ *   {@link HttpCaller}         sends the requests of one group
  *   {@link Endpoints}          the addresses of the nodes
  *   {@link NodeHealth}         whether a port responds, and its probe
  *   {@link MemberRoutes}       reaches a member at its own address, or through an endpoint that forwards

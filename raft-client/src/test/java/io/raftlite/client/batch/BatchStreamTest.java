@@ -3,10 +3,9 @@ package io.raftlite.client.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.client.FakeNode;
+import io.raftlite.client.Handles;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
-import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.text.Endpoint;
@@ -40,8 +39,9 @@ class BatchStreamTest {
 
     private final ServerSocket port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final URI url = URI.create("http://localhost:" + port.getLocalPort());
-    private final HttpCaller caller = new HttpCaller(LONG, new Endpoints(List.of(url)), FakeNode.noSecurity());
-    private final BatchCaller batches = new BatchCaller(caller);
+    private final Handles handles = new Handles(LONG, url);
+    private final HttpCaller caller = handles.group().caller();
+    private final BatchCaller batches = new BatchCaller(caller, handles.queues());
     private final List<Socket> accepted = new ArrayList<>();
     private Socket stream;
 
@@ -50,7 +50,7 @@ class BatchStreamTest {
     @BeforeEach
     void open() throws IOException {
         port.setSoTimeout(60_000);
-        BatchStreams streams = batches.queues().of(url).streams();
+        BatchStreams streams = handles.queues().of(url).streams();
         streams.offered();
         streams.openIfOffered(caller, url);
         stream = accept("GET /api/v1/batches ");
@@ -60,7 +60,7 @@ class BatchStreamTest {
 
     @AfterEach
     void close() throws IOException {
-        caller.close();
+        handles.close();
         port.close();
         for (Socket socket : accepted) {
             socket.close();
@@ -311,10 +311,10 @@ class BatchStreamTest {
         CompletableFuture<String> sent = send("a", "SET x=1", Duration.ofMinutes(20));
         read();
         Socket replaced = stream;
-        batches.queues().onNodeStopping(url);
+        handles.queues().onNodeStopping(url);
         open();
 
-        caller.close();
+        handles.close();
 
         assertThat(replaced.getInputStream().read()).isEqualTo(-1);
         assertThat(sent.join()).isEqualTo("unknown");
@@ -337,15 +337,17 @@ class BatchStreamTest {
             outcomes.add(send("g" + group, large, Duration.ofMinutes(20)));
         }
 
-        caller.close();
+        handles.close();
 
         assertThat(outcomes).extracting(CompletableFuture::join).isSubsetOf("unknown", "not sent");
     }
 
     @Test
     void a_callback_that_waits_for_another_command_gets_its_result() throws IOException {
-        CompletableFuture<String> inner =
-                caller.callbacks().relay(send("a")).thenApply(first -> send("a").join());
+        CompletableFuture<String> inner = caller.connections()
+                .callbacks()
+                .relay(send("a"))
+                .thenApply(first -> send("a").join());
 
         respond(read().number, 501);
         respond(read().number, 502);

@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
+import io.raftlite.client.Handles;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
-import io.raftlite.client.http.Endpoints;
-import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.StoreTransaction;
@@ -32,13 +31,13 @@ class BulkLaneTest {
     private static final URI NODE = URI.create("http://localhost:1");
     private static final Duration LONG = Duration.ofHours(1);
 
-    private final HttpCaller caller = new HttpCaller(LONG, new Endpoints(List.of(NODE)), FakeNode.noSecurity());
-    private final Destination destination = new Destination(caller, NODE, "/", new BulkWindow());
+    private final Handles handles = new Handles(LONG, NODE);
+    private final Destination destination = new Destination(handles.group().caller(), NODE, "/", new BulkWindow());
     private final SendWindow window = new SendWindow();
 
     @AfterEach
     void close() {
-        caller.close();
+        handles.close();
     }
 
     @Test

@@ -3,9 +3,8 @@ package io.raftlite.client.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
+import io.raftlite.client.Handles;
 import io.raftlite.client.RaftClientException.Unavailable;
-import io.raftlite.client.http.Endpoints;
-import io.raftlite.client.http.HttpCaller;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,15 +15,15 @@ import org.junit.jupiter.api.Test;
 class BackgroundRetryTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
-    private final HttpCaller caller =
-            new HttpCaller(WAIT, new Endpoints(List.of(FakeNode.dead())), FakeNode.noSecurity());
+    private final Handles handles = new Handles(WAIT, FakeNode.dead());
+    private final LeaderCaller caller = handles.open();
 
     /** For each attempt, whether the client was closed at its beginning. */
     private final List<Boolean> attempts = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void close() {
-        caller.close();
+        handles.close();
     }
 
     private CompletableFuture<String> fail() {

@@ -12,14 +12,12 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.Applied;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Command;
+import io.raftlite.client.Handles;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
-import io.raftlite.client.batch.BatchCaller;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
-import io.raftlite.client.http.Endpoints;
-import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import java.time.Duration;
@@ -104,25 +102,16 @@ class BatchCallerTest {
     @Test
     void a_closed_client_does_not_make_its_group_forget_the_leader() {
         Duration limit = Duration.ofMinutes(1);
-        Endpoints endpoints = new Endpoints(List.of(node.url()));
         node.on(BATCH, ALONE);
 
-        try (HttpCaller caller = new HttpCaller(limit, endpoints, FakeNode.noSecurity())) {
-            NodeOrder order = new NodeOrder(endpoints, caller.routes());
+        try (Handles handles = new Handles(limit, node.url())) {
+            NodeOrder order = handles.group().order();
             order.prefer(NodeOrder.Purpose.LEADER, node.url());
-            BatchCaller group = new BatchCaller(caller);
-            BatchCaller handle = group.handle(endpoints);
-            List<CompletableFuture<NodeResponse>> results = Stream.of(group, handle)
-                    .map(batches -> new LeaderRequest(
-                                    batches,
-                                    order,
-                                    ClientRequest.command("SET k=v"),
-                                    Deadline.in(limit),
-                                    limit,
-                                    unused -> {})
-                            .begin())
+            LeaderCaller closed = handles.open();
+            List<CompletableFuture<NodeResponse>> results = Stream.of(handles.open(), closed)
+                    .map(handle -> handle.send(ClientRequest.command("SET k=v"), Deadline.in(limit)))
                     .toList();
-            handle.caller().close();
+            closed.close();
             gate.countDown();
 
             assertThatThrownBy(results.get(1)::join).hasMessageContaining("closed; nothing was done");
@@ -271,23 +260,14 @@ class BatchCallerTest {
     @Test
     void commands_for_different_clusters_do_not_travel_together() {
         node.on("/submit", ok("OK", 1, 1));
-        Endpoints endpoints = new Endpoints(List.of(node.url()));
         Duration attemptTimeout = Duration.ofSeconds(60);
         List<CompletableFuture<NodeResponse>> responses = new ArrayList<>();
 
-        try (HttpCaller caller = new HttpCaller(attemptTimeout, endpoints, FakeNode.noSecurity())) {
-            BatchCaller batches = new BatchCaller(caller);
+        try (Handles handles = new Handles(attemptTimeout, node.url())) {
             for (int i = 0; i < 3; i++) {
                 ClientRequest command = ClientRequest.command("SET k=" + i).of(new KnownIncarnation("disk" + i));
                 Deadline deadline = Deadline.in(attemptTimeout);
-                responses.add(new LeaderRequest(
-                                batches,
-                                new NodeOrder(endpoints, caller.routes()),
-                                command,
-                                deadline,
-                                attemptTimeout,
-                                unused -> {})
-                        .begin());
+                responses.add(handles.open().send(command, deadline, attemptTimeout));
             }
             gate.countDown();
             responses.forEach(CompletableFuture::join);
@@ -345,23 +325,14 @@ class BatchCallerTest {
     @Test
     void commands_that_have_little_time_left_travel_together() {
         node.on(BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
-        Endpoints endpoints = new Endpoints(List.of(node.url()));
         Duration attemptTimeout = Duration.ofSeconds(60);
         List<CompletableFuture<NodeResponse>> responses = new ArrayList<>();
 
-        try (HttpCaller caller = new HttpCaller(attemptTimeout, endpoints, FakeNode.noSecurity())) {
-            BatchCaller batches = new BatchCaller(caller);
+        try (Handles handles = new Handles(attemptTimeout, node.url())) {
             for (int i = 0; i < 3; i++) {
                 Deadline late = Deadline.in(Duration.ofSeconds(20));
                 ClientRequest command = ClientRequest.command("SET k=" + i);
-                responses.add(new LeaderRequest(
-                                batches,
-                                new NodeOrder(endpoints, caller.routes()),
-                                command,
-                                late,
-                                attemptTimeout,
-                                unused -> {})
-                        .begin());
+                responses.add(handles.open().send(command, late, attemptTimeout));
             }
             gate.countDown();
             responses.forEach(CompletableFuture::join);

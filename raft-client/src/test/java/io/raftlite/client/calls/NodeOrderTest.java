@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.calls.NodeOrder.Purpose;
+import io.raftlite.client.http.Connections;
 import io.raftlite.client.http.Endpoints;
-import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeHealth;
 import java.net.ConnectException;
 import java.net.URI;
@@ -23,18 +23,18 @@ class NodeOrderTest {
     private final Endpoints endpoints = new Endpoints(nodes);
 
     /** With this attempt timeout, a port that owes a response is silent at once. */
-    private final HttpCaller caller =
-            new HttpCaller(Duration.ofMinutes(1), Optional.of(Duration.ZERO), endpoints, FakeNode.noSecurity(), false);
+    private final Connections connections =
+            new Connections(Duration.ofMinutes(1), Optional.of(Duration.ZERO), endpoints, FakeNode.noSecurity(), false);
 
-    private final NodeOrder order = new NodeOrder(endpoints, caller.routes());
+    private final NodeOrder order = new NodeOrder(endpoints, connections.routes());
 
     @AfterEach
     void close() {
-        caller.close();
+        connections.close();
     }
 
     private NodeHealth health(int node) {
-        return caller.routes().health(nodes.get(node));
+        return connections.routes().health(nodes.get(node));
     }
 
     @ParameterizedTest
@@ -61,7 +61,7 @@ class NodeOrderTest {
     void silence_counts_for_all_groups_and_a_refusal_for_one() {
         List<URI> ofGroup =
                 nodes.stream().map(node -> URI.create(node + "/groups/a")).toList();
-        NodeOrder other = new NodeOrder(endpoints.ofGroup(ofGroup), caller.routes());
+        NodeOrder other = new NodeOrder(endpoints.ofGroup(ofGroup), connections.routes());
 
         health(0).onSent();
         order.onFailed(nodes.get(1));
@@ -108,7 +108,7 @@ class NodeOrderTest {
     @Test
     void clients_spread_their_renewals_and_watches() {
         for (Purpose purpose : List.of(Purpose.RENEWAL, Purpose.WATCH)) {
-            assertThat(Stream.generate(() -> new NodeOrder(endpoints, caller.routes()))
+            assertThat(Stream.generate(() -> new NodeOrder(endpoints, connections.routes()))
                             .limit(200)
                             .map(own -> own.of(purpose).get(0)))
                     .containsAll(nodes);

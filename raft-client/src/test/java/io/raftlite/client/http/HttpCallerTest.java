@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpServer;
 import io.raftlite.client.FakeNode;
+import io.raftlite.client.Handles;
 import io.raftlite.common.Timer;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -26,17 +27,16 @@ import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 
 class HttpCallerTest {
-    private static Endpoints endpoints(String... addresses) {
-        return new Endpoints(Stream.of(addresses).map(URI::create).toList());
+    private static Handles handles(String... addresses) {
+        return new Handles(
+                Duration.ofSeconds(30), Stream.of(addresses).map(URI::create).toArray(URI[]::new));
     }
 
     @Test
     void an_encrypted_address_is_spoken_to_by_tls() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                HttpCaller caller = new HttpCaller(
-                        Duration.ofSeconds(30),
-                        endpoints("https://localhost:" + server.getLocalPort()),
-                        FakeNode.noSecurity())) {
+                Handles handles = handles("https://localhost:" + server.getLocalPort())) {
+            HttpCaller caller = handles.group().caller();
             server.setSoTimeout(30_000);
             URI node = URI.create("https://localhost:" + server.getLocalPort());
             CompletableFuture<NodeResponse> response = caller.get(node, "/", Duration.ofSeconds(30));
@@ -64,12 +64,12 @@ class HttpCallerTest {
         });
         proxy.start();
         URI node = URI.create("http://127.0.0.1:" + proxy.getAddress().getPort());
-        try (HttpCaller caller =
-                new HttpCaller(Duration.ofSeconds(30), endpoints(node.toString()), FakeNode.noSecurity())) {
+        try (Handles handles = handles(node.toString())) {
+            HttpCaller caller = handles.group().caller();
             ClientRequest write = ClientRequest.command("INCR n");
             Deadline deadline = Deadline.in(Duration.ofSeconds(30));
 
-            assertThat(caller.call(node, write, "/submit", new AttemptDeadline(caller, node, deadline, deadline))
+            assertThat(caller.call(node, write, "/submit", new AttemptDeadline(caller, node, deadline, deadline), false)
                             .join()
                             .status())
                     .isEqualTo(503);
@@ -85,12 +85,9 @@ class HttpCallerTest {
         try (ServerSocket silent = new ServerSocket(0, HttpCaller.MAX_IN_FLIGHT, InetAddress.getLoopbackAddress());
                 FakeNode node =
                         new FakeNode().on("/first", FakeNode.ok("OK", 1, 1)).heldBy(opened);
-                HttpCaller caller = new HttpCaller(
-                        Duration.ofSeconds(30),
-                        endpoints(
-                                "http://127.0.0.1:" + silent.getLocalPort(),
-                                node.url().toString()),
-                        FakeNode.noSecurity())) {
+                Handles handles = handles(
+                        "http://127.0.0.1:" + silent.getLocalPort(), node.url().toString())) {
+            HttpCaller caller = handles.group().caller();
             node.on("/late", FakeNode.ok("OK", 2, 1));
             URI deaf = URI.create("http://127.0.0.1:" + silent.getLocalPort());
             for (int i = 1; i < HttpCaller.MAX_IN_FLIGHT; i++) {
@@ -115,7 +112,7 @@ class HttpCallerTest {
 
     @Test
     void a_task_that_is_due_after_the_close_does_not_block_the_timer() {
-        HttpCaller closed = new HttpCaller(
+        Connections closed = new Connections(
                 Duration.ofSeconds(1),
                 Optional.empty(),
                 new Endpoints(List.of(FakeNode.dead())),

@@ -90,8 +90,11 @@ class MemberRoutesTest {
                 new Response(403, "{}"));
         Endpoints given = new Endpoints(List.of(balancer.url()));
 
-        try (HttpCaller caller = new HttpCaller(LIMIT, Optional.empty(), given, FakeNode.noSecurity(), true)) {
-            assertThat(caller.get(leader.url(), "/groups", LIMIT).join().status())
+        try (Connections connections = new Connections(LIMIT, Optional.empty(), given, FakeNode.noSecurity(), true)) {
+            assertThat(new HttpCaller(connections, given)
+                            .get(leader.url(), "/groups", LIMIT)
+                            .join()
+                            .status())
                     .isEqualTo(403);
         }
     }

@@ -1,0 +1,53 @@
+package io.raftlite.client;
+
+import io.raftlite.client.batch.NodeQueues;
+import io.raftlite.client.calls.ClientSettings;
+import io.raftlite.client.calls.GroupCalls;
+import io.raftlite.client.calls.LeaderCaller;
+import io.raftlite.client.http.Connections;
+import io.raftlite.client.http.Endpoints;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The connections of a client and its one group, for tests of the classes below {@link RaftClient}. */
+public final class Handles implements AutoCloseable {
+    private final Connections connections;
+    private final NodeQueues queues;
+    private final GroupCalls group;
+
+    public Handles(Duration timeout, URI... given) {
+        Endpoints endpoints = new Endpoints(List.of(given));
+        connections = new Connections(timeout, Optional.of(timeout), endpoints, FakeNode.noSecurity(), false);
+        queues = new NodeQueues(connections);
+        connections.setListener(queues);
+        ClientSettings settings = new ClientSettings(
+                List.of(given),
+                timeout,
+                Optional.empty(),
+                timeout,
+                false,
+                session -> {},
+                Runnable::run,
+                (took, outcome) -> {});
+        group = new GroupCalls(connections, queues, endpoints, settings);
+    }
+
+    public GroupCalls group() {
+        return group;
+    }
+
+    public NodeQueues queues() {
+        return queues;
+    }
+
+    public LeaderCaller open() {
+        return new LeaderCaller(group);
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}
