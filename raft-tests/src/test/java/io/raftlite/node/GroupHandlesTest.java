@@ -105,4 +105,12 @@ class GroupHandlesTest {
         assertThat(one.get("x").join()).contains("new");
         assertRefusesVersion(other, version);
     }
+
+    @Test
+    void a_free_lock_is_acquired_although_the_shared_lease_has_ended_with_a_deleted_group() {
+        Lock.tryAcquire(orders(), "job").orElseThrow().close();
+        createAgain();
+
+        assertThat(Lock.tryAcquire(orders(), "job")).isPresent();
+    }
 }
