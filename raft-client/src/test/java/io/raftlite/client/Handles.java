@@ -34,6 +34,10 @@ public final class Handles implements AutoCloseable {
         group = new GroupCalls(connections, queues, endpoints, settings);
     }
 
+    public static GroupCalls groupOf(RaftClient client) {
+        return client.group.calls();
+    }
+
     public GroupCalls group() {
         return group;
     }

@@ -76,6 +76,11 @@ final class SimAdminRequests implements AdminRequests {
     }
 
     @Override
+    public List<URI> nodesInOrder() {
+        return endpoints.all();
+    }
+
+    @Override
     public void setLeader(URI node) {
         leader = Optional.of(node);
     }

@@ -41,7 +41,7 @@ class NodeOrderTest {
     @EnumSource(Purpose.class)
     void nodes_that_have_failed_or_refused_come_after_the_others(Purpose purpose) {
         health(0).onFailure(new ConnectException());
-        order.onFailed(nodes.get(1));
+        order.onFailed(purpose, nodes.get(1));
 
         assertThat(order.of(purpose).subList(2, 4)).containsExactlyInAnyOrder(nodes.get(0), nodes.get(1));
     }
@@ -49,7 +49,7 @@ class NodeOrderTest {
     @Test
     void a_silent_node_comes_last_until_any_connection_has_a_response() {
         health(0).onSent();
-        order.onFailed(nodes.get(1));
+        order.onFailed(Purpose.RENEWAL, nodes.get(1));
         assertThat(order.of(Purpose.RENEWAL)).endsWith(nodes.get(1), nodes.get(0));
 
         health(0).onResponse();
@@ -64,7 +64,7 @@ class NodeOrderTest {
         NodeOrder other = new NodeOrder(endpoints.ofGroup(ofGroup), connections.routes());
 
         health(0).onSent();
-        order.onFailed(nodes.get(1));
+        order.onFailed(Purpose.LEADER, nodes.get(1));
 
         assertThat(ofGroup)
                 .filteredOn(node -> other.works(Purpose.LEADER, node))
@@ -73,12 +73,46 @@ class NodeOrderTest {
 
     @Test
     void a_node_that_serves_reads_is_still_avoided_after_it_has_refused_a_watch() {
-        order.onWatchRefused(nodes.get(0));
+        order.avoid(Purpose.WATCH, nodes.get(0));
 
         order.onServed(Purpose.STALE_READ, nodes.get(0));
 
         assertThat(order.of(Purpose.WATCH)).endsWith(nodes.get(0));
         assertThat(order.of(Purpose.LEADER)).startsWith(nodes.get(0));
+    }
+
+    @Test
+    void stale_reads_stay_at_a_node_that_has_refused_a_write() {
+        order.prefer(Purpose.STALE_READ, nodes.get(0));
+
+        order.onFailed(Purpose.LEADER, nodes.get(0));
+
+        assertThat(order.preferred(Purpose.STALE_READ)).contains(nodes.get(0));
+        assertThat(order.of(Purpose.STALE_READ)).startsWith(nodes.get(0));
+    }
+
+    @Test
+    void renewals_do_not_return_to_a_leader_that_has_failed_them() {
+        order.prefer(Purpose.LEADER, nodes.get(0));
+        assertThat(order.preferred(Purpose.RENEWAL)).contains(nodes.get(0));
+
+        order.onFailed(Purpose.RENEWAL, nodes.get(0));
+
+        assertThat(order.preferred(Purpose.RENEWAL)).isEmpty();
+        assertThat(order.leader()).contains(nodes.get(0));
+    }
+
+    @Test
+    void only_the_given_endpoints_that_work_forward_requests() {
+        endpoints.add(List.of(FakeNode.dead()));
+        health(0).onSent();
+        health(1).onFailure(new ConnectException());
+        assertThat(order.forwarders()).isEqualTo(nodes.subList(2, 4));
+
+        health(2).onSent();
+        health(3).onSent();
+
+        assertThat(order.forwarders()).startsWith(nodes.get(1)).hasSameElementsAs(nodes);
     }
 
     @Test

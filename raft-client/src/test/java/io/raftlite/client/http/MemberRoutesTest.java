@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import java.time.Duration;
@@ -68,6 +69,22 @@ class MemberRoutesTest {
     }
 
     @Test
+    void a_list_of_the_members_does_not_send_the_next_write_back_to_a_redirect() {
+        balancer.on("/submit", ledBy(leader), ok("forwarded", 1, 1))
+                .status("B", "follower", 1, 1, List.of(leader.url(), balancer.url()));
+
+        try (RaftClient client = client().onlyEndpoints(true).build()) {
+            client.submit("SET x=1").join();
+            Handles.groupOf(client).learn(balancer.url(), LIMIT).join();
+            client.submit("SET x=2").join();
+        }
+
+        assertThat(balancer.received("/submit"))
+                .extracting(Received::pathAndQuery)
+                .containsExactly("/submit?forward=false", "/submit", "/submit");
+    }
+
+    @Test
     void a_write_that_a_proxy_may_have_passed_on_is_not_sent_to_the_member_again() {
         leader.on("/livez", FakeNode.broken());
         balancer.on("/submit", ledBy(leader), ok("again", 1, 1)).on(forward, new Response(502, "Bad Gateway"));
@@ -91,7 +108,7 @@ class MemberRoutesTest {
         Endpoints given = new Endpoints(List.of(balancer.url()));
 
         try (Connections connections = new Connections(LIMIT, Optional.empty(), given, FakeNode.noSecurity(), true)) {
-            assertThat(new HttpCaller(connections, given)
+            assertThat(new HttpCaller(connections, given, given::all)
                             .get(leader.url(), "/groups", LIMIT)
                             .join()
                             .status())
