@@ -97,6 +97,7 @@ public final class FakeNode implements AutoCloseable {
     private final List<String> keys = new CopyOnWriteArrayList<>();
     private final List<String> authorizations = new CopyOnWriteArrayList<>();
     private final List<String> incarnations = new CopyOnWriteArrayList<>();
+    private final List<Integer> connections = new CopyOnWriteArrayList<>();
     private final Map<String, Queue<Response>> responses = new ConcurrentHashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Semaphore arrived = new Semaphore(0);
@@ -383,6 +384,7 @@ public final class FakeNode implements AutoCloseable {
 
     private void note(HttpExchange exchange, String pathAndQuery, String body) {
         received.add(new Received(exchange.getRequestMethod(), pathAndQuery, body));
+        connections.add(exchange.getRemoteAddress().getPort());
         String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
         if (key != null) {
             keys.add(key);
@@ -441,6 +443,11 @@ public final class FakeNode implements AutoCloseable {
         } catch (InterruptedException end) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns for each request the client's port, by which its connection is known. */
+    public List<Integer> connections() {
+        return List.copyOf(connections);
     }
 
     /** Returns the idempotency keys that came, in order. */
