@@ -45,14 +45,18 @@ public final class FakeNode implements AutoCloseable {
     private static final Queue<Socket> TAKEN = new ConcurrentLinkedQueue<>();
 
     /** A response; status 0 breaks the connection. To a batch it may be one for each command. */
-    public record Response(int status, String body, List<Response> each, String disks) {
+    public record Response(int status, String body, List<Response> each, String disks, Map<String, String> headers) {
         public Response(int status, String body) {
-            this(status, body, List.of(), "");
+            this(status, body, List.of(), "", Map.of());
         }
 
         /** Returns this response from a cluster with certain disks, which refuses what is for another one. */
         public Response ofDisks(String words) {
-            return new Response(status, body, each, words);
+            return new Response(status, body, each, words, headers);
+        }
+
+        public Response with(String header, String value) {
+            return new Response(status, body, each, disks, Map.of(header, value));
         }
 
         private boolean isForOne() {
@@ -89,6 +93,7 @@ public final class FakeNode implements AutoCloseable {
     private static final int NEWER = 1_000;
     private static final String INCARNATION = "X-Raft-Life";
     private static final String SUBMIT = "/submit";
+    private static final String CLUSTER = "/api/v1/cluster";
     private static final String BATCH = "/api/v1/submit-batch";
 
     private final HttpServer server;
@@ -114,6 +119,7 @@ public final class FakeNode implements AutoCloseable {
         server.setExecutor(threads);
         on("/api/v1/sessions", new Response(200, "{\"session\":12}"));
         server.createContext(BATCH, this::responseEach);
+        server.createContext(CLUSTER, this::describeCluster);
         server.start();
     }
 
@@ -210,14 +216,27 @@ public final class FakeNode implements AutoCloseable {
 
     public FakeNode on(String path, Response... all) {
         Queue<Response> queue = new ArrayDeque<>(List.of(all));
-        if (responses.put(path, queue) == null && !path.equals(BATCH)) {
-            server.createContext(path, exchange -> {
-                String body = read(exchange);
-                note(exchange, exchange.getRequestURI().toString(), body);
-                response(exchange, next(path));
-            });
+        if (responses.put(path, queue) == null && !path.equals(BATCH) && !path.equals(CLUSTER)) {
+            server.createContext(path, exchange -> respondInTurn(exchange, path));
         }
         return this;
+    }
+
+    private void respondInTurn(HttpExchange exchange, String path) throws IOException {
+        String body = read(exchange);
+        note(exchange, exchange.getRequestURI().toString(), body);
+        response(exchange, next(path));
+    }
+
+    /** A client probes a learned address with this path. Without a script, the node passes as one of release 1.0, which names no disks. */
+    private void describeCluster(HttpExchange exchange) throws IOException {
+        if (responses.containsKey(CLUSTER)) {
+            respondInTurn(exchange, CLUSTER);
+            return;
+        }
+        try (exchange) {
+            exchange.sendResponseHeaders(200, -1);
+        }
     }
 
     /** Computes the response to each request for a path, on any thread. */
@@ -298,7 +317,7 @@ public final class FakeNode implements AutoCloseable {
 
     /** Makes the response to a batch of one for each command. */
     public static Response each(Response... responses) {
-        return new Response(200, "", List.of(responses), "");
+        return new Response(200, "", List.of(responses), "", Map.of());
     }
 
     /** Reads a batch that was received. */
@@ -411,9 +430,11 @@ public final class FakeNode implements AutoCloseable {
             }
             String incarnation = exchange.getRequestHeaders().getFirst(INCARNATION);
             if (incarnation != null && !response.disks().isEmpty() && disjoint(incarnation, response.disks())) {
-                response = problem(410, "cluster-replaced", "not-applied", false);
+                response =
+                        problem(410, "cluster-replaced", "not-applied", false).ofDisks(response.disks());
             }
             byte[] bytes = response.bytes();
+            response.headers().forEach(exchange.getResponseHeaders()::set);
             if (isStopping) {
                 exchange.getResponseHeaders().set(Forwarding.STOPPING_HEADER, "true");
             }

@@ -49,6 +49,7 @@ class HeapLeakTest {
             entry("io.raftlite.node.store.KeyReadCounts.counts", "1,000 prefixes"),
             entry("io.raftlite.node.storage.Trash.copies", "4,000 deleted groups, for a day"),
             entry("io.raftlite.client.SharedGroups.named", "10,000 groups"),
+            entry("io.raftlite.client.http.KnownDisks.groups", "10,000 groups"),
             entry("io.raftlite.common.FutureCopies.recent", "1,024 copies"),
             entry("io.raftlite.common.FutureCopies.all", "weak references to the copies"));
 

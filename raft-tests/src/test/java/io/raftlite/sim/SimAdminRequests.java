@@ -225,6 +225,10 @@ final class SimAdminRequests implements AdminRequests {
         return false;
     }
 
+    /** In a lifecycle, an address means the same node everywhere. */
+    @Override
+    public void onOtherCluster(Consumer<String> listener) {}
+
     @Override
     public void requireOpen() {}
 

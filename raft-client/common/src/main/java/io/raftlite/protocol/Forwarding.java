@@ -14,5 +14,11 @@ public final class Forwarding {
     /** The header with which a node asks a client to renew its leases elsewhere. A proxy may send {@code Connection: close} with every response. */
     public static final String STOPPING_HEADER = "Raft-Stopping";
 
+    /**
+     * The header with which a recovered node names its disks as they were called before. A client whose endpoints were lost knows only those
+     * names, and would take the survivors for another cluster.
+     */
+    public static final String RECOVERED_HEADER = "Raft-Recovered-From";
+
     private Forwarding() {}
 }

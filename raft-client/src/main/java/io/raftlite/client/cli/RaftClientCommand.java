@@ -314,7 +314,10 @@ final class RaftClientCommand implements Callable<Integer> {
         }
         opened = new CommandContext(
                 secure(client), terminal.out(), terminal.err(), format, terminal.coloured(), isRaw());
-        return opened;
+        // The command line has no logger.
+        CommandContext context = opened;
+        context.admin().requests().onOtherCluster(warning -> context.note("warning: " + warning));
+        return context;
     }
 
     private boolean usesOnlyEndpoints() {

@@ -1,7 +1,5 @@
 package io.raftlite.client.http;
 
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -15,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * response. It is empty before the first one, and for nodes that do not say it. Thread-safe.
  */
 public final class KnownIncarnation {
-    private static final String HEADER = "X-Raft-Life";
+    static final String HEADER = "X-Raft-Life";
 
     /** The incarnation of the group, if this is the view of a handle; it then has the disks. */
     private final @Nullable KnownIncarnation shared;
@@ -58,10 +56,15 @@ public final class KnownIncarnation {
 
     /** Updates the disk ids from a response, unless another cluster sent it. */
     void updateFrom(Response response) {
-        String now = response.header(HEADER);
-        if (response.isSuccessful() && now != null) {
+        String now = disksOf(response);
+        if (response.isSuccessful() && !now.isEmpty()) {
             update(now);
         }
+    }
+
+    /** Returns the disk ids that a response names; empty for none. */
+    static String disksOf(Response response) {
+        return Objects.requireNonNullElse(response.header(HEADER), "");
     }
 
     /** Updates the disk ids from a successful response, unless they belong to another cluster. */
@@ -74,11 +77,7 @@ public final class KnownIncarnation {
 
     /** Returns whether these disk ids are of this incarnation, or this one is not known yet. */
     public boolean isSameCluster(String now) {
-        return !isKnown() || now.equals(disks()) || !Collections.disjoint(split(now), split(disks()));
-    }
-
-    private static List<String> split(String disks) {
-        return List.of(disks.split(" "));
+        return !isKnown() || KnownDisks.overlap(disks(), now);
     }
 
     /** Records that a node has refused this incarnation, because a new cluster has replaced it. */

@@ -9,6 +9,7 @@
  *   {@link Endpoints}          the addresses of the nodes
  *   {@link NodeHealth}         whether a port responds, and its probe
  *   {@link MemberRoutes}       reaches a member at its own address, or through an endpoint that forwards
+ *   {@link AddressCheck}       whether a learned address leads to the cluster with the {@link KnownDisks}
  *   {@link ClientSecurity}     certificates and tokens
  *   {@link KnownIncarnation}   the cluster incarnation of a session or a position
  *   {@link SseReader}          reads server-sent events

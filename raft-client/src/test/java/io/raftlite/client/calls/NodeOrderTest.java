@@ -6,6 +6,7 @@ import io.raftlite.client.FakeNode;
 import io.raftlite.client.calls.NodeOrder.Purpose;
 import io.raftlite.client.http.Connections;
 import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeHealth;
 import java.net.ConnectException;
 import java.net.URI;
@@ -26,7 +27,8 @@ class NodeOrderTest {
     private final Connections connections =
             new Connections(Duration.ofMinutes(1), Optional.of(Duration.ZERO), endpoints, FakeNode.noSecurity(), false);
 
-    private final NodeOrder order = new NodeOrder(endpoints, connections.routes());
+    private final HttpCaller caller = new HttpCaller(connections, endpoints, endpoints::all);
+    private final NodeOrder order = new NodeOrder(endpoints, caller);
 
     @AfterEach
     void close() {
@@ -61,7 +63,7 @@ class NodeOrderTest {
     void silence_counts_for_all_groups_and_a_refusal_for_one() {
         List<URI> ofGroup =
                 nodes.stream().map(node -> URI.create(node + "/groups/a")).toList();
-        NodeOrder other = new NodeOrder(endpoints.ofGroup(ofGroup), connections.routes());
+        NodeOrder other = new NodeOrder(endpoints.ofGroup(ofGroup), caller);
 
         health(0).onSent();
         order.onFailed(Purpose.LEADER, nodes.get(1));
@@ -142,7 +144,7 @@ class NodeOrderTest {
     @Test
     void clients_spread_their_renewals_and_watches() {
         for (Purpose purpose : List.of(Purpose.RENEWAL, Purpose.WATCH)) {
-            assertThat(Stream.generate(() -> new NodeOrder(endpoints, connections.routes()))
+            assertThat(Stream.generate(() -> new NodeOrder(endpoints, caller))
                             .limit(200)
                             .map(own -> own.of(purpose).get(0)))
                     .containsAll(nodes);

@@ -53,4 +53,21 @@ class EndpointOptionTest {
         assertThat(cli.run("members", "replace", "C", "D", "http://h:1/raft", "--yes"))
                 .isEqualTo(2);
     }
+
+    @Test
+    void a_member_address_that_leads_to_another_cluster_gets_no_command_but_a_warning() {
+        try (FakeNode staging = new FakeNode();
+                FakeNode production = new FakeNode()) {
+            production.on("/api/v1/cluster", new FakeNode.Response(200, "{}").ofDisks("p1"));
+            staging.on("/api/v1/cluster", new FakeNode.Response(200, "{}").ofDisks("s1"))
+                    .on("/api/v1/forward/", FakeNode.problem(503, "not-forwarded", "not-applied", true))
+                    .on("/submit", FakeNode.ledBy(production), FakeNode.ok("OK", 1, 1));
+            CliRunner cli = new CliRunner(staging.url());
+
+            assertThat(cli.run("--timeout", "1m", "SET x=1")).isZero();
+
+            assertThat(cli.err()).containsOnlyOnce("warning: the member address " + production.url());
+            assertThat(production.received("/submit")).isEmpty();
+        }
+    }
 }

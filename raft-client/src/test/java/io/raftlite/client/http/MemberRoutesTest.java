@@ -42,7 +42,7 @@ class MemberRoutesTest {
 
     @Test
     void no_write_goes_to_an_address_that_fails_its_probe() {
-        leader.on("/livez", FakeNode.broken());
+        leader.on("/api/v1/cluster", FakeNode.broken());
         balancer.on("/submit", ledBy(leader), ok("forwarded", 1, 1));
 
         try (RaftClient client = client().build()) {
@@ -54,7 +54,7 @@ class MemberRoutesTest {
 
     @Test
     void a_client_with_only_its_endpoints_sends_nothing_to_the_leader_that_it_learns() {
-        leader.on("/livez", new Response(200, "{}"));
+        leader.on("/api/v1/cluster", new Response(200, "{}"));
         balancer.on("/submit", ledBy(leader), ok("forwarded", 1, 1));
 
         try (RaftClient client = client().onlyEndpoints(true).build()) {
@@ -86,7 +86,7 @@ class MemberRoutesTest {
 
     @Test
     void a_write_that_a_proxy_may_have_passed_on_is_not_sent_to_the_member_again() {
-        leader.on("/livez", FakeNode.broken());
+        leader.on("/api/v1/cluster", FakeNode.broken());
         balancer.on("/submit", ledBy(leader), ok("again", 1, 1)).on(forward, new Response(502, "Bad Gateway"));
 
         try (RaftClient client = client().build()) {
@@ -99,7 +99,7 @@ class MemberRoutesTest {
 
     @Test
     void a_load_balancer_that_has_chosen_a_node_of_release_1_2_is_asked_again() {
-        leader.on("/livez", FakeNode.broken());
+        leader.on("/api/v1/cluster", FakeNode.broken());
         balancer.on(
                 forward,
                 problem(404, "no-such-path", "not-applied", false),
@@ -119,7 +119,7 @@ class MemberRoutesTest {
     @Test
     void a_member_that_responds_again_is_used_when_no_node_can_forward_to_it() {
         CountDownLatch isBypassed = new CountDownLatch(1);
-        leader.on("/livez", new Response(200, "{}")).heldBy(isBypassed);
+        leader.on("/api/v1/cluster", new Response(200, "{}")).heldBy(isBypassed);
         balancer.on("/submit", ledBy(leader)).serving(forward, request -> {
             isBypassed.countDown();
             return problem(503, "not-forwarded", "not-applied", true);
