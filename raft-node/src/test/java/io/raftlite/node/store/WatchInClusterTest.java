@@ -1,8 +1,10 @@
 package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.NodeId;
+import io.raftlite.Status;
 import io.raftlite.node.Handover;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches keys of three in-memory nodes while the leader changes. */
 class WatchInClusterTest {
@@ -161,5 +165,42 @@ class WatchInClusterTest {
                 WatchStream.request(left.config().advertise(), "?key=a", "");
         assertThat(response.statusCode()).isEqualTo(503);
         assertThat(response.body().toList().toString()).contains("no-leader");
+        assertThat(response.headers().allValues("Connection")).doesNotContain("close");
+    }
+
+    /** A learner never learns of its removal. It has no open watch here, so no stream has made it notice that it lacks a leader. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void a_removed_member_closes_the_connection_of_a_watch_that_it_refuses(boolean isLearner) throws Exception {
+        RaftNode leader = leader();
+        RaftNode removed = nodes.values().stream()
+                .filter(node -> node != leader)
+                .findFirst()
+                .orElseThrow();
+        if (isLearner) {
+            change(leader, "demote", removed);
+            removed.await(status -> status.role() == Status.RoleName.LEARNER, LIMIT)
+                    .join();
+        }
+
+        change(leader, "remove", removed);
+
+        await().atMost(LIMIT).untilAsserted(() -> {
+            HttpResponse<Stream<String>> response =
+                    WatchStream.request(removed.config().advertise(), "?key=a&from=1000", "");
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.headers().allValues("Connection")).containsExactly("close");
+        });
+    }
+
+    private static void change(RaftNode leader, String change, RaftNode member) {
+        String body =
+                "{\"change\":\"" + change + "\",\"id\":\"" + member.config().self() + "\"}";
+        HttpRequest request = HttpRequest.newBuilder(leader.config().advertise().resolve("/api/v1/members"))
+                .POST(BodyPublishers.ofString(body))
+                .build();
+        await().atMost(LIMIT)
+                .until(() -> CLIENT.send(request, BodyHandlers.ofString()).statusCode() == 200);
     }
 }
