@@ -2,6 +2,9 @@ package io.raftlite.node.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.Configuration;
+import io.raftlite.EntryId;
+import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +75,92 @@ class MemberRegistrationTest {
                 .contains("/api/v1/status")
                 .filteredOn("/api/v1/members"::equals)
                 .hasSize(requests);
+    }
+
+    /** The contact has the log 11 on the disk 1. In another namespace, the address of its member leads to another cluster. */
+    @ParameterizedTest
+    @CsvSource({"11, 1, 1", "13, 2, 0", "0, 0, 1"})
+    void a_node_does_not_join_a_cluster_whose_addresses_lead_to_another_one(long logId, long disk, int requests)
+            throws IOException {
+        try (FakeNode atAddress = new FakeNode(logId, disk, "http://a");
+                FakeNode contact = new FakeNode(11, 1, atAddress.url.toString())) {
+            register(status(NodeId.NONE), contact);
+
+            assertThat(contact.changes).hasValue(requests);
+        }
+    }
+
+    /** This node has the log 11, with the disk 1. After a recovery, the members may derive different log ids. */
+    @ParameterizedTest
+    @CsvSource({"11, 2, 1", "12, 1, 1", "13, 2, 0", "0, 0, 0"})
+    void a_node_that_moved_asks_only_nodes_with_its_log(long logId, long disk, int requests) throws IOException {
+        Configuration members =
+                new Configuration(List.of(new Member(D, "http://before", Member.Kind.VOTER, 1)), List.of(), 0, 11);
+        Status moved = new Status(
+                D,
+                RoleName.FOLLOWER,
+                1,
+                NodeId.NONE,
+                NodeId.NONE,
+                1,
+                1,
+                1,
+                1,
+                members,
+                1,
+                EntryId.ZERO,
+                1,
+                NodeId.NONE,
+                false,
+                0,
+                List.of());
+
+        try (FakeNode contact = new FakeNode(logId, disk, "http://a")) {
+            register(moved, contact);
+
+            assertThat(contact.changes).hasValue(requests);
+        }
+    }
+
+    private static void register(Status status, FakeNode contact) {
+        try (PeerApiClient peers = new PeerApiClient(Security.NONE, Optional.empty(), Duration.ofMinutes(1))) {
+            LocalMember node = new LocalMember(
+                    "D",
+                    "1.10",
+                    URI.create("http://d"),
+                    "own",
+                    () -> status,
+                    id -> Optional.empty(),
+                    peers,
+                    Runnable::run);
+            new MemberRegistration(node, Optional.of(contact.url), List.of(), false).register();
+        }
+    }
+
+    /** Reports a log with one member, and counts the changes of members that it is asked for. */
+    private static final class FakeNode implements AutoCloseable {
+        private final URI url = URI.create("http://localhost:" + FreePorts.next());
+        private final AtomicInteger changes = new AtomicInteger();
+        private final HttpServer server;
+
+        FakeNode(long logId, long disk, String memberUrl) throws IOException {
+            String status = "{'clusterId':'own','logId':%s,'members':[{'id':'A','url':'%s','incarnation':%s}]}"
+                    .formatted(logId, memberUrl, disk)
+                    .replace('\'', '"');
+            server = HttpServer.start(
+                    new HttpServer.Settings("localhost", url.getPort(), Optional.empty(), true, Duration.ofSeconds(5)),
+                    exchange -> {
+                        if (exchange.getRequestPath().equals("/api/v1/members")) {
+                            changes.incrementAndGet();
+                        }
+                        exchange.getResponseSender().send(status);
+                    });
+        }
+
+        @Override
+        public void close() {
+            server.close();
+        }
     }
 
     private static Status status(NodeId leader) {
