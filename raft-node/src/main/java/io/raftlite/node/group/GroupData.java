@@ -37,7 +37,7 @@ record GroupData(
         Program program = MemberAssembly.programOf(machine, config.settings().acceptsChangedProgram());
         Birth birth = given.isPresent()
                 ? given.get().birth()
-                : NodeBootstrap.of(config, host.config().data(), host.security().peers());
+                : NodeBootstrap.of(config, host.config().data(), host.security().uncheckedPeers());
         Optional<NodeDatabase> database = NodeBootstrap.database(host, config, machine);
         StateMachine driven = database.<StateMachine>map(NodeDatabase::state).orElse(machine);
         if (config.inMemory()) {

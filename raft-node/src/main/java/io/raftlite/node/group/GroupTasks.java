@@ -78,6 +78,12 @@ final class GroupTasks {
                 config, data.birth(), engine, data.directory(), catalog, this::isReady, group::change);
         host.recovery().add(recoverable);
         lifecycle.onStop(() -> host.recovery().remove(recoverable));
+        if (!config.group().isRunTime()) {
+            // The nodes of a run-time group are members of the catalog.
+            lifecycle.onStop(host.security()
+                    .addresses()
+                    .add(() -> engine.monitor().published().configuration()));
+        }
         host.watchHeap(lifecycle, group::halt);
         host.groupChecks().add(lifecycle, group.conditions());
         LeadershipDrain.Group drainable =

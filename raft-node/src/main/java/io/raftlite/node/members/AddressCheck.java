@@ -1,0 +1,144 @@
+package io.raftlite.node.members;
+
+import io.raftlite.Configuration;
+import io.raftlite.Member;
+import io.raftlite.http.Security;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import okhttp3.HttpUrl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's requests to the HTTP API of a member from reaching another cluster. Thread-safe.
+ *
+ * <p>The address of a member comes from the log, and its host name may mean another machine here, as in another namespace of Kubernetes.
+ * The handshake of the peer protocol notices that, but the HTTP API has none. So a request first asks for the status at the address, and
+ * fails as if nothing listened there if that shows another log. The target needs no new feature for this, so it may run any release.
+ */
+public final class AddressCheck {
+    private static final Logger logger = LoggerFactory.getLogger(AddressCheck.class);
+
+    /** How long a verdict counts. */
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private record Verdict(boolean isOtherLog, long nanos) {}
+
+    private final String name;
+    private final PeerApiClient unchecked;
+    private final List<Supplier<Configuration>> groups = new CopyOnWriteArrayList<>();
+    /** The latest verdicts, by host and port. */
+    private final Map<String, Verdict> verdicts = new ConcurrentHashMap<>();
+
+    /** @param name the name of this node in the log */
+    public AddressCheck(String name, PeerApiClient unchecked) {
+        this.name = name;
+        this.unchecked = unchecked;
+    }
+
+    /** Checks the addresses of a group's members, until the returned task is run. The first group with a member at a port judges that port. */
+    public Runnable add(Supplier<Configuration> group) {
+        groups.add(group);
+        return () -> groups.remove(group);
+    }
+
+    /** Returns settings whose clients check the address of each request before they send it. */
+    public Security guard(Security calls) {
+        return new Security(
+                calls.encryption(),
+                client -> calls.secure().apply(client).addInterceptor(chain -> {
+                    require(port(chain.request().url()));
+                    return chain.proceed(chain.request());
+                }),
+                calls.members());
+    }
+
+    private void require(String port) throws IOException {
+        Verdict last = verdicts.get(port);
+        long now = System.nanoTime();
+        boolean isOtherLog;
+        if (last == null) {
+            isOtherLog = ask(port);
+        } else if (now - last.nanos < FRESH_NANOS || !verdicts.replace(port, last, new Verdict(last.isOtherLog, now))) {
+            // One request renews the verdict, and the others do not wait for that.
+            isOtherLog = last.isOtherLog;
+        } else {
+            isOtherLog = askAgain(port, last);
+        }
+        if (isOtherLog) {
+            throw new ConnectException(port + " leads to a node with another log");
+        }
+    }
+
+    /** A busy member may be slow with its status, and must still get its requests. */
+    private boolean askAgain(String port, Verdict last) {
+        try {
+            return ask(port);
+        } catch (IOException failure) {
+            logger.debug("{} [MEMBER] {} does not send its status", name, port, failure);
+            return last.isOtherLog;
+        }
+    }
+
+    /** Returns whether the node at a member's port has another log; false for the port of no member. */
+    private boolean ask(String port) throws IOException {
+        for (Supplier<Configuration> group : groups) {
+            Configuration own = group.get();
+            for (Member member : own.members()) {
+                HttpUrl address = HttpUrl.parse(member.address());
+                if (own.logId() != 0 && address != null && port(address).equals(port)) {
+                    return ask(port, member, LogIdentity.of(own));
+                }
+            }
+        }
+        verdicts.remove(port);
+        return false;
+    }
+
+    private boolean ask(String port, Member member, LogIdentity own) throws IOException {
+        LogIdentity there = logAt(member);
+        if (!own.isSame(there) && !own.isOther(there)) {
+            // An empty node must be reached for its repair. It may get any log, so the next request asks again.
+            verdicts.remove(port);
+            return false;
+        }
+        long now = System.nanoTime();
+        boolean isOtherLog = own.isOther(there);
+        Verdict before = verdicts.put(port, new Verdict(isOtherLog, now));
+        verdicts.values().removeIf(verdict -> now - verdict.nanos > UNUSED_NANOS);
+        if (isOtherLog && (before == null || !before.isOtherLog)) {
+            logger.warn(
+                    "{} [MEMBER] sends no requests to member {}, because {} leads to a node with another log; if that"
+                            + " name means another cluster here, as in another namespace, stop this node, and run it"
+                            + " where the names lead to its own cluster; otherwise run: raft-client doctor",
+                    name,
+                    member.id(),
+                    port);
+        }
+        return isOtherLog;
+    }
+
+    private LogIdentity logAt(Member member) throws IOException {
+        try {
+            return LogIdentity.of(unchecked.status(member.address()).status());
+        } catch (PeerApiClient.RefusedException refused) {
+            if (refused.status() >= 500 || refused.status() == 429) {
+                throw refused;
+            }
+            // The node does not run the group, or does not take this one for a member.
+            return new LogIdentity(0, List.of());
+        }
+    }
+
+    private static String port(HttpUrl url) {
+        return url.host() + ":" + url.port();
+    }
+}
