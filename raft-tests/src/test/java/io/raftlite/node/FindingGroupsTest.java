@@ -9,6 +9,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
+import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,28 @@ class FindingGroupsTest {
             assertUnknown(client.group("other"));
             assertThatThrownBy(() -> client.group("other").watch("x", change -> {}))
                     .isInstanceOf(Refused.class);
+        }
+    }
+
+    @Test
+    void a_watch_begins_through_the_only_reachable_node_although_that_lacks_the_group() throws Exception {
+        startThree(true);
+        try (RaftClient client = RaftClient.builder()
+                .endpoints(List.of(members.get("A")))
+                .onlyEndpoints(true)
+                .timeout(WAIT)
+                .build()) {
+            client.admin().createGroup("orders", "store", List.of("B"), WAIT);
+            RaftClient orders = client.group("orders");
+            CompletableFuture<KeyChange> first = new CompletableFuture<>();
+            CompletableFuture<KeyChange> second = new CompletableFuture<>();
+            orders.watch("x", first::complete);
+            orders.watch("y", second::complete);
+
+            orders.transaction().set("x", "1").set("y", "2").submit().join();
+
+            assertThat(List.of(first, second))
+                    .allSatisfy(change -> assertThat(change).succeedsWithin(WAIT));
         }
     }
 
