@@ -194,6 +194,25 @@ class RecoverTest {
 
     @Test
     @Tag("long")
+    void a_client_whose_only_endpoint_was_lost_continues_at_the_survivor() throws Exception {
+        found("A,B,C");
+        try (RaftClient ofA = RaftClient.builder()
+                .endpoints(List.of(addresses.get("A")))
+                .timeout(WAIT)
+                .build()) {
+            ofA.set("key", "before").get(1, MINUTES);
+            await().atMost(WAIT).until(() -> ofA.status().join().nodes().size() == 3);
+            stop("A,C");
+
+            recover("A", "C");
+            restart("B");
+
+            assertThat(ofA.increment("count", 1).get(1, MINUTES)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void a_move_between_the_last_two_copies_waits_until_its_source_is_removed() throws Exception {
         hasGroups = true;
         found("A,B,C");
