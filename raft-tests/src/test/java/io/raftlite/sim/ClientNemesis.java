@@ -68,10 +68,14 @@ final class ClientNemesis {
 
     private void strike(ClientPlan.Strike strike) {
         List<StoreHost> members = run.nodes().stream().filter(this::isHealthy).toList();
-        List<StoreHost> aimed = members.stream()
+        // A client cannot work without the node at the end of its tunnel.
+        boolean sparesTunnel = run.plan().isMild() || strike.fault() == ClientFault.REMOVE;
+        List<StoreHost> targets = new ArrayList<>(members);
+        SimBalancer.tunnel(run).filter(end -> sparesTunnel).ifPresent(targets::remove);
+        List<StoreHost> aimed = targets.stream()
                 .filter(member -> member.leads() == strike.hitsLeader())
                 .toList();
-        StoreHost node = random.oneOf(aimed.isEmpty() ? members : aimed);
+        StoreHost node = random.oneOf(aimed.isEmpty() ? targets : aimed);
         ClientHost client = random.oneOf(run.clients());
         run.note(() -> "FAULT " + strike + " at " + node.id() + " or " + client.id());
         fault = strike.fault();

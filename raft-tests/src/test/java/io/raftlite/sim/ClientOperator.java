@@ -9,11 +9,13 @@ import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.storage.MemoryVolume;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The machine from which an operator restores backups and removes nodes, with the shipped client. It reaches every node. */
+/** The machine from which an operator restores backups and removes nodes, with the shipped client. It reaches every node, unless their names lead to a {@link SecondCluster}. */
 final class ClientOperator extends ProcessHost {
     private static final Path BACKUP = MemoryVolume.DATA.resolveSibling("backup");
 
@@ -56,8 +58,10 @@ final class ClientOperator extends ProcessHost {
 
     private boolean execute(OperatorMachine.Command command) {
         CompletableFuture<Boolean> isDone = new CompletableFuture<>();
+        List<URI> endpoints =
+                run.plan().access().hasSecondCluster() ? List.of(SimSockets.address(SimBalancer.ID)) : run.addresses();
         jvm().enterIn(0, () -> {
-            try (RaftClient client = RaftClient.connect(run.addresses())) {
+            try (RaftClient client = RaftClient.connect(endpoints)) {
                 command.run((run.plan().hasGroups()
                                 ? client.group(run.restoredLedger().group())
                                 : client)

@@ -41,7 +41,23 @@ record ClientPlan(
         FIREWALL,
 
         /** The endpoint is a balancer, and the clients use {@code onlyEndpoints}. */
-        ONLY_BALANCER;
+        ONLY_BALANCER,
+        /** The endpoint is a balancer, and the members' own addresses lead to a {@link SecondCluster}. */
+        SECOND_CLUSTER,
+        /** Like {@link #SECOND_CLUSTER}, but the endpoint is a tunnel: a balancer with only one node. */
+        SECOND_CLUSTER_TUNNEL,
+        /** Like {@link #BALANCER} at first. From some moment on, new connections to the members reach a {@link SecondCluster}. */
+        SECOND_CLUSTER_LATER;
+
+        private static List<Access> with(boolean hasSecondCluster) {
+            return Stream.of(values())
+                    .filter(access -> access.hasSecondCluster() == hasSecondCluster)
+                    .toList();
+        }
+
+        boolean hasSecondCluster() {
+            return this == SECOND_CLUSTER || this == SECOND_CLUSTER_TUNNEL || this == SECOND_CLUSTER_LATER;
+        }
 
         boolean hasBalancer() {
             return this != ALL_ENDPOINTS && this != ONE_ENDPOINT;
@@ -52,7 +68,7 @@ record ClientPlan(
     record Strike(ClientFault fault, boolean hitsLeader, long nanos, long pauseNanos) {}
 
     /** Even seeds are mild. */
-    static ClientPlan of(long seed, String activities, boolean floods) {
+    static ClientPlan of(long seed, String activities, boolean floods, boolean hasSecondCluster) {
         Lots random = new Lots(seed, "plan");
         boolean isMild = seed % 2 == 0;
         List<Strike> strikes = Stream.generate(() -> strike(random, isMild))
@@ -64,7 +80,9 @@ record ClientPlan(
                 isMild,
                 removes ? 4 : 3,
                 (int) random.between(2, 3),
-                random.happens(0.3) ? Access.ALL_ENDPOINTS : random.oneOf(List.of(Access.values())),
+                !hasSecondCluster && random.happens(0.3)
+                        ? Access.ALL_ENDPOINTS
+                        : random.oneOf(Access.with(hasSecondCluster)),
                 random.happens(0.25),
                 random.oneOf(List.of(4L << 10, 1L << 20)),
                 random.oneOf(List.of(2L << 10, 1L << 20, 1L << 20)),

@@ -18,8 +18,11 @@ public final class ClientSeedRunner {
     /** After a seed, it selects a run with {@linkplain ClientPlan#floods floods}. */
     private static final String FLOOD = "+flood";
 
-    /** One of so many seeds has a second run, with floods. The number is odd, so that half of those are mild. */
-    private static final int FLOOD_DISTANCE = 5;
+    /** After a seed, it selects a run with a {@link SecondCluster}. */
+    private static final String SECOND = "+second";
+
+    /** Of so many seeds, one has a further run with floods, and one with a second cluster. The number is odd, so that half of those are mild. */
+    private static final int DISTANCE = 5;
 
     private static final String REPLAY =
             "replay it: mvn -pl raft-tests -am verify -Dtest=ClientFaultsTest -Draft.seed=";
@@ -55,7 +58,11 @@ public final class ClientSeedRunner {
     /** Returns the plans that a search runs for a seed. */
     public static List<String> plans(long seed) {
         String plain = Long.toString(seed);
-        return seed % FLOOD_DISTANCE == 0 ? List.of(plain, plain + FLOOD) : List.of(plain);
+        return switch (Math.floorMod(seed, DISTANCE)) {
+            case 0 -> List.of(plain, plain + FLOOD);
+            case 2 -> List.of(plain, plain + SECOND);
+            default -> List.of(plain);
+        };
     }
 
     /** Prints the report of one plan, with all its events. */
@@ -88,11 +95,11 @@ public final class ClientSeedRunner {
         }
 
         private static ClientPlan parse(String[] parts) {
-            boolean floods = parts[0].endsWith(FLOOD);
-            long seed = Long.parseLong(parts[0].replace(FLOOD, ""));
+            boolean floods = parts[0].contains(FLOOD);
+            long seed = Long.parseLong(parts[0].replace(FLOOD, "").replace(SECOND, ""));
             String activities = parts.length == 2 || parts.length == 5 ? parts[parts.length - 1] : ".*";
             return parts.length <= 2
-                    ? ClientPlan.of(seed, activities, floods)
+                    ? ClientPlan.of(seed, activities, floods, parts[0].contains(SECOND))
                     : ClientPlan.scripted(
                             seed,
                             ClientPlan.Access.valueOf(parts[1]),

@@ -28,7 +28,9 @@ final class LedgerTap implements ChangeListener {
 
     private void record(long index, String key, Content value) {
         if (!SimJvm.current().hasEnded()) {
-            run.ledgerOf(key).record(this, index, key, value == null ? null : value.toString());
+            StoreLedger ledger =
+                    run.second().has(SimJvm.current().host()) ? run.second().ledger() : run.ledgerOf(key);
+            ledger.record(this, index, key, value == null ? null : value.toString());
         }
     }
 

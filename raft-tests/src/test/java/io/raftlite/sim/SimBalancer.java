@@ -4,6 +4,7 @@ import io.raftlite.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import okhttp3.Request;
 
 /**
@@ -24,7 +25,17 @@ final class SimBalancer {
         this.random = random;
     }
 
+    /** Returns the only node behind the balancer, in a run in which that is a tunnel. */
+    static Optional<StoreHost> tunnel(ClientRun run) {
+        return Optional.of(run.nodes().get(0))
+                .filter(node -> run.plan().access() == ClientPlan.Access.SECOND_CLUSTER_TUNNEL);
+    }
+
     StoreHost choose(NodeId client, Request request) {
+        Optional<StoreHost> only = tunnel(run);
+        if (only.isPresent()) {
+            return only.get();
+        }
         List<StoreHost> accepting = run.nodes().stream()
                 .filter(node -> node.isListening() || node.isOff())
                 .toList();

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import okhttp3.ConnectionPool;
 import okhttp3.Headers;
 import okio.Buffer;
@@ -159,8 +160,11 @@ final class SimConnection {
             in.send(0, () -> receive(SessionFaults.QUOTA_USED_UP, true));
             return;
         }
-        SimExchange next =
-                new SimExchange(request, reply -> respond(reply, true)).streaming(part -> respond(part, false));
+        Consumer<SimHttp.Reply> judge = run.second().has(node) && !run.second().has(opener.host())
+                ? run.second().judge(this.request)
+                : part -> {};
+        SimExchange next = new SimExchange(request, judge.andThen(reply -> respond(reply, true)))
+                .streaming(judge.andThen(part -> respond(part, false)));
         exchange = next;
         send(request.method() + " " + request.target(), request.body(), () -> next.serve(node.handler()));
     }

@@ -84,8 +84,8 @@ final class SimConnections {
         if (address.equals(SimBalancer.ID)) {
             return balancer.choose(jvm.host().id(), request);
         }
-        Optional<End> failure = run.sockets().failure(jvm.host().id(), address);
-        StoreHost node = (StoreHost) run.host(address);
+        StoreHost node = (StoreHost) run.host(run.resolve(jvm.host(), address));
+        Optional<End> failure = run.sockets().failure(jvm.host().id(), node.id());
         if (failure.isEmpty()) {
             return node;
         }

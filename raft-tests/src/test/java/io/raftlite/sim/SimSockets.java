@@ -72,7 +72,7 @@ final class SimSockets {
         return new SimulatedLinks.Sockets() {
             @Override
             public SimulatedLinks.Socket connect(String name, String path, SimulatedLinks.Events events) {
-                NodeId acceptor = node(name);
+                NodeId acceptor = world.resolve(host, node(name));
                 SimSocket socket = new SimSocket(world, host, jvm, random);
                 socket.listen(events);
                 if (!jvm.hasEnded()) {

@@ -19,6 +19,11 @@ interface SimWorld {
 
     SimMachine host(NodeId id);
 
+    /** Returns the machine to which the name of a node leads from another machine. */
+    default NodeId resolve(SimMachine opener, NodeId name) {
+        return name;
+    }
+
     Connections connections();
 
     /** Returns whether faults may still happen. */

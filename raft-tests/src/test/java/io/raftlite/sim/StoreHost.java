@@ -27,14 +27,18 @@ final class StoreHost extends ProcessHost implements SimNode {
     /** A process that has ended may still unwind its stacks. */
     private final IdentityHashMap<SimJvm, ConnectionLimit> limits = new IdentityHashMap<>();
 
+    private final NodeId member;
+
     private SimulatedLinks links;
     private HttpHandler handler;
     private RaftNode firstGroup;
     private Runnable closer;
     private long stalledUntilNanos;
 
-    StoreHost(NodeId id, ClientRun run) {
+    /** @param member the id of its node, which differs from that of the machine in a {@link SecondCluster} */
+    StoreHost(NodeId id, NodeId member, ClientRun run) {
         super(id, run);
+        this.member = member;
     }
 
     @Override
@@ -57,14 +61,15 @@ final class StoreHost extends ProcessHost implements SimNode {
             RaftNode group = groups.store(store.group());
             firstGroup = firstGroup == null ? group : firstGroup;
         }
-        var unused = groups.group(SimRegister.GROUP, new SimRegister(run.ledgerOf(SimRegister.KEY)));
+        StoreLedger register = run.second().has(this) ? run.second().ledger() : run.ledgerOf(SimRegister.KEY);
+        var unused = groups.group(SimRegister.GROUP, new SimRegister(register));
         closer = groups::close;
     }
 
     private NodeConfig config() {
         Map<String, URI> members = new TreeMap<>();
         run.nodes().forEach(node -> members.put(node.id().value(), SimSockets.address(node.id())));
-        return NodeConfig.builder("raft", id().value(), members)
+        return NodeConfig.builder("raft", member.value(), members)
                 .data(MemoryVolume.DATA)
                 .electionTimeout(ELECTION_TIMEOUT)
                 .heartbeat(ELECTION_TIMEOUT.dividedBy(3))
