@@ -57,6 +57,37 @@ class ClientFaultsTest {
                 ClientSituation.FLOOD_KEPT_ITS_ORDER.name());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"1,SECOND_CLUSTER,RESTORE,leader", "2,SECOND_CLUSTER_TUNNEL,KILL,leader,write|read|keep.*"})
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void another_cluster_at_the_addresses_of_the_members_is_only_probed(String plan) {
+        requirePasses(new ClientSeedRunner(Map.of()), plan, ClientSituation.SECOND_CLUSTER_PROBED.name());
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void another_cluster_that_takes_over_the_addresses_of_the_members_executes_nothing() {
+        requirePasses(
+                new ClientSeedRunner(Map.of()),
+                "1,SECOND_CLUSTER_LATER,HANG,leader",
+                ClientSituation.SECOND_CLUSTER_REFUSED.name());
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_call_costs_one_request_behind_a_firewall() {
+        requirePasses(new ClientSeedRunner(Map.of()), "1,FIREWALL,KILL,follower,write", "calls counted with FIREWALL");
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_stale_read_stays_at_an_endpoint_that_refuses_writes_because_the_others_hang() {
+        requirePasses(
+                new ClientSeedRunner(Map.of()),
+                "1,ALL_ENDPOINTS,MAJORITY_HANGS,leader,write|stale.read",
+                ClientSituation.STALE_READ_TIMED_WITHOUT_A_LEADER.name());
+    }
+
     /** The removed node cannot begin the watch without a leader, and the client's pool has a connection to it. */
     @ParameterizedTest
     @ValueSource(strings = {"17990565310019", "17990565310354"})
@@ -89,6 +120,7 @@ class ClientFaultsTest {
                     .containsKeys(names("", ClientSituation.values()))
                     .containsKeys(names("fault ", ClientFault.values()))
                     .containsKeys(names("runs with ", ClientPlan.Access.values()))
+                    .containsKeys(names("calls counted with ", ClientPlan.Access.values()))
                     .containsKeys("runs with groups", "runs without groups");
         }
     }

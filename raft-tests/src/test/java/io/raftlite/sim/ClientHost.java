@@ -17,6 +17,7 @@ final class ClientHost extends ProcessHost {
     private final ClientLosses losses;
     private final SessionFaults sessionFaults;
     private final CostChecker cost;
+    private final CallCostChecker callCost;
     private final double switches;
     private ClientProgram program;
     private int programs;
@@ -29,6 +30,7 @@ final class ClientHost extends ProcessHost {
         this.losses = new ClientLosses(this);
         this.sessionFaults = new SessionFaults(this);
         this.cost = new CostChecker(this);
+        this.callCost = new CallCostChecker(this);
         this.switches = random.oneOf(List.of(0.0, 0.002, 0.01));
         clock().drift(-random.oneOf(List.of(0L, MAX_SLOW_PPM)));
     }
@@ -101,6 +103,10 @@ final class ClientHost extends ProcessHost {
 
     CostChecker cost() {
         return cost;
+    }
+
+    CallCostChecker callCost() {
+        return callCost;
     }
 
     @Override

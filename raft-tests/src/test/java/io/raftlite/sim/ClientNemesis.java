@@ -37,6 +37,10 @@ final class ClientNemesis {
         return !bad.isEmpty() || removed != null;
     }
 
+    boolean hasHungMajority() {
+        return !bad.isEmpty() && fault == ClientFault.MAJORITY_HANGS;
+    }
+
     /** Returns whether a node responds to clients, and applies nothing. */
     boolean hasLaggingNode() {
         return removed != null || (!bad.isEmpty() && (fault == ClientFault.LAG || fault == ClientFault.STALL_DISK));
@@ -95,6 +99,7 @@ final class ClientNemesis {
     private void remove(StoreHost node, long nanos) {
         if (removed == null) {
             removed = node;
+            run.staleReads().faulty(node, 1_000 * SECOND);
             // A balancer keeps sending requests to the removed node.
             run.progress().disturb(run.plan().access().hasBalancer() ? 1_000 * SECOND : 0);
             boolean isLearner = run.plan().seed() % 3 == 1;
@@ -150,6 +155,10 @@ final class ClientNemesis {
                 bad.forEach(hung -> hung.pause(nanos));
             }
             default -> throw new IllegalArgumentException(strike.fault() + " is no fault of a node");
+        }
+        if (strike.fault() != ClientFault.LAG) {
+            (strike.fault() == ClientFault.OUTAGE ? run.nodes() : bad)
+                    .forEach(faulty -> run.staleReads().faulty(faulty, nanos));
         }
         run.threads().sleep(nanos);
         if (strike.fault() == ClientFault.STOP) {

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.NodeId;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.text.ClientCodes;
@@ -29,6 +30,7 @@ final class ClientProgram {
     final Lots random;
     private final String name;
     private final SimJvm jvm = SimJvm.current();
+    private final List<URI> given;
     private final RaftClient client;
     private final boolean keepsHandles;
     private final Map<String, RaftClient> handles = new HashMap<>();
@@ -43,6 +45,9 @@ final class ClientProgram {
     private boolean isWorking = true;
     private boolean isClosed;
 
+    /** Whether the cost of its calls is counted. They go to the first group then, whose leader the run knows. */
+    private boolean isCounted;
+
     /** @param isFirst a later program of a process starts among faults, so it needs more than one node's address */
     ClientProgram(ClientHost host, String name, boolean isFirst) {
         this.run = host.run;
@@ -51,8 +56,9 @@ final class ClientProgram {
         this.name = name;
         this.startedNanos = run.now();
         this.keepsHandles = random.happens(0.5);
+        this.given = endpoints(isFirst);
         this.client = RaftClient.builder()
-                .endpoints(endpoints(isFirst))
+                .endpoints(given)
                 .onlyEndpoints(run.plan().access() == ClientPlan.Access.ONLY_BALANCER)
                 .sessions(random.happens(0.8))
                 .build();
@@ -75,6 +81,10 @@ final class ClientProgram {
         new WatchWorkload(this).start();
     }
 
+    boolean isGiven(NodeId address) {
+        return given.contains(SimSockets.address(address));
+    }
+
     String name() {
         return name;
     }
@@ -93,7 +103,7 @@ final class ClientProgram {
     }
 
     StoreLedger anyStore() {
-        return random.oneOf(run.stores());
+        return isCounted ? run.stores().get(0) : random.oneOf(run.stores());
     }
 
     /** Repeats a step on a thread of its own until the work ends, if the plan gives this program that activity. */
@@ -149,6 +159,7 @@ final class ClientProgram {
     <T> T call(String what, boolean isTimed, Supplier<CompletableFuture<T>> call) {
         long begunNanos = run.now();
         long pauses = host.pauses();
+        host.callCost().calls();
         CompletableFuture<T> result = call.get();
         jvm.await(result::isDone, client.timeout().toNanos() + GRACE_NANOS);
         require(
@@ -247,6 +258,14 @@ final class ClientProgram {
     void checkAtRest() {
         if (!isClosed()) {
             jvm.run(() -> checksAtRest.forEach(check -> thread("check", check)));
+        }
+    }
+
+    void countCalls() {
+        if (!isClosed()) {
+            isCounted = true;
+            KeyWorkload keys = new KeyWorkload(this);
+            jvm.run(() -> thread("count", () -> host.callCost().measure(() -> attempt("count", keys::writeAndRead))));
         }
     }
 

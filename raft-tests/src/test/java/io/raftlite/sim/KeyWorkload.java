@@ -52,6 +52,19 @@ final class KeyWorkload {
         if (program.run.plan().floods()) {
             program.loop("flood", 3 * SECOND, this::flood);
         }
+        // The other readers wait for a leader during that fault.
+        if (program.run.plan().strikes().stream().anyMatch(strike -> strike.fault() == ClientFault.MAJORITY_HANGS)) {
+            program.loop("stale read", SECOND, this::getStale);
+        }
+    }
+
+    /** Makes a write and a read, each of which needs one request. A read with a minimum index needs two if its node lags. */
+    void writeAndRead() {
+        random.oneOf(List.<Runnable>of(
+                        this::set, this::setWithKey, this::increment, this::compareAndSet, this::transaction))
+                .run();
+        random.oneOf(List.<Runnable>of(this::getLatest, this::getStale, this::scan, this::readInTransaction))
+                .run();
     }
 
     private String anyKey(StoreLedger store) {
@@ -237,15 +250,35 @@ final class KeyWorkload {
         long from = store.index();
         ReadOptions options =
                 new ReadOptions(random.oneOf(List.of(Consistency.values())), random.happens(0.3) ? from : 0);
+        get(store, client, key, options);
+    }
+
+    private void getLatest() {
+        get(Consistency.LINEARIZABLE);
+    }
+
+    private void getStale() {
+        get(Consistency.STALE);
+    }
+
+    private void get(Consistency consistency) {
+        StoreLedger store = program.anyStore();
+        get(store, program.client(store), anyKey(store), new ReadOptions(consistency, 0));
+    }
+
+    private void get(StoreLedger store, RaftClient client, String key, ReadOptions options) {
+        long from = store.index();
         boolean isStale = options.consistency() == Consistency.STALE;
         // A node that lags serves stale reads well, so only one with a minimum index shows the client that it should
         // leave.
         boolean isTimed =
                 !(isStale && options.minIndex() > 0 && program.run.nemesis().hasLaggingNode());
-        Optional<String> value = random.happens(0.7)
+        Supplier<Optional<String>> read = () -> random.happens(0.7)
                 ? program.call("get " + options, isTimed, () -> client.get(key, options))
                 : program.call("getBytes " + options, isTimed, () -> client.getBytes(key, options))
                         .map(bytes -> new String(bytes, UTF_8));
+        Optional<String> value =
+                isStale && options.minIndex() == 0 ? program.run.staleReads().timed(program, store, read) : read.get();
         LongPredicate hasValue = at -> store.valueAt(key, at).equals(value);
         program.run.count(ClientSituation.STALE_READ_WAS_STALE, isStale && !store.anyStateSince(from, hasValue));
         require(

@@ -41,6 +41,7 @@ final class ProgressChecker {
 
     /** Records that a client has lost a request or a response. */
     void lost(ClientHost client) {
+        run.staleReads().faulty(client, 0);
         disturb(client, 0);
     }
 
@@ -57,6 +58,7 @@ final class ProgressChecker {
 
     /** Records that a client cannot work with the cluster for a time. */
     void excuse(ClientHost client, long nanos) {
+        run.staleReads().faulty(client, nanos);
         // A lease that was not renewed meanwhile is lost within a renewal, or at once after a pause.
         excusedUntilNanos.put(client.id(), run.now() + nanos + SETTLE_NANOS);
         disturb(client, nanos);

@@ -27,7 +27,7 @@ final class SecondCluster {
     static final String SUFFIX = "2";
 
     private static final Pattern PROBE =
-            Pattern.compile("GET (/livez|/readyz|/groups|(/groups/[^/]+)?/api/v1/cluster)([? ].*)?");
+            Pattern.compile("GET (/groups|(/groups/[^/]+)?(/livez|/readyz|/api/v1/cluster))[? ].*");
     private static final int SWITCHING_PROTOCOLS = 101;
     private static final int GONE = 410;
 

@@ -206,6 +206,8 @@ final class SimConnection {
         long lateNanos = 0;
         if (opener.host() instanceof ClientHost client) {
             client.cost().sends();
+            client.callCost().sends(node, request);
+            run.staleReads().sends(client, address, request);
             client.sends(request);
             run.progress().contacts(client, node, request);
             if ((server != null && server.hasEnded()) || now() < stalledUntilNanos) {

@@ -91,6 +91,7 @@ final class SimConnections {
         }
         if (jvm.host() instanceof ClientHost client) {
             run.progress().contacts(client, node, request.url().encodedPath());
+            client.callCost().probes(node);
         }
         jvm.host()
                 .note(() ->
