@@ -78,6 +78,7 @@ final class CallCostChecker {
 
         private long probesOfSecondCluster;
         private long calls;
+        private boolean hasLostSession;
     }
 
     private final ClientHost host;
@@ -92,6 +93,11 @@ final class CallCostChecker {
 
     void calls() {
         window.calls++;
+    }
+
+    /** Records that a write meets an expired session, which is a fault. */
+    void losesSession() {
+        window.hasLostSession = true;
     }
 
     /** Counts a request, or a write on a batch stream. */
@@ -130,7 +136,10 @@ final class CallCostChecker {
         host.note(() -> "counts its requests");
         repeat(calls, WINDOW_NANOS);
         // A removed node keeps running, and a power loss leaves connections that lose the next request.
-        if (!run.nemesis().hasBadNode() && run.progress().isCalm(host, begunNanos) && leaders.equals(leaders())) {
+        if (!window.hasLostSession
+                && !run.nemesis().hasBadNode()
+                && run.progress().isCalm(host, begunNanos)
+                && leaders.equals(leaders())) {
             run.count("calls counted with " + run.plan().access());
             window.requests.forEach((kind, count) -> require(kind.name(), count, limit(kind)));
             window.probes.forEach((node, count) -> require("probes of " + node, count, MAX_PROBES));

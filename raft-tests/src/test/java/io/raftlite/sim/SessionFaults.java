@@ -46,7 +46,7 @@ final class SessionFaults {
         this.random = new Lots(run.plan().seed(), "sessions of " + host.id());
     }
 
-    /** Only the request for a further session names a cluster incarnation. */
+    /** The request for a further session names a cluster incarnation. So does that for a first one, if it goes to a learned address. */
     boolean refuses(SimHttp.Message request) {
         boolean refuses = request.target().contains(ApiRoute.SESSIONS.path())
                 && request.headers().get("X-Raft-Life") != null
@@ -61,6 +61,9 @@ final class SessionFaults {
         Session session = sessions.computeIfAbsent(window, first -> new Session(host.program(), run.now()));
         if (!session.isExpired) {
             use(session);
+        }
+        if (session.isExpired) {
+            host.callCost().losesSession();
         }
         return session.isExpired
                 ? new SessionWindow.Position(UNKNOWN_IDS + position.session(), position.sequence(), position.seen())
