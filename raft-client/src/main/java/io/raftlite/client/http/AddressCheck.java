@@ -98,14 +98,19 @@ final class AddressCheck {
     }
 
     private Verdict judge(String group) throws IOException {
-        String path = group + ApiRoute.CLUSTER.path();
-        Identity found = caller.probe(node, path, Identity::of);
+        Identity found = caller.probe(node, group + ApiRoute.CLUSTER.path(), Identity::of);
         if (known.includesAny(group, found.disks)) {
             return Verdict.SAME_CLUSTER;
         }
-        if (found.disks.isEmpty() && !found.isEmpty) {
-            return Verdict.UNDECIDED;
+        Verdict verdict = found.disks.isEmpty() && !found.isEmpty ? Verdict.UNDECIDED : askEndpoints(group, found);
+        if (verdict == Verdict.SAME_CLUSTER) {
+            known.note(group, found.disks);
         }
+        return verdict;
+    }
+
+    private Verdict askEndpoints(String group, Identity found) {
+        String path = group + ApiRoute.CLUSTER.path();
         for (URI endpoint : endpoints) {
             Optional<Identity> member = ask(endpoint, MemberRoutes.forwardPrefix(node) + path);
             if (member.filter(Identity::isForwarded).isPresent()) {

@@ -89,7 +89,7 @@ class LearnedAddressesTest {
 
         assertThat(member.received(CLUSTER)).hasSize(1);
         assertThat(member.received(WORK)).hasSize(2);
-        assertThat(member.incarnations()).containsExactly("s3 s4 s5 s1 s2");
+        assertThat(member.incarnations()).containsExactly(STAGING, "s3 s4 s5 s1 s2");
     }
 
     @Test
@@ -164,6 +164,17 @@ class LearnedAddressesTest {
 
         assertThat(member.received(WORK)).hasSize(2);
         assertThat(endpoint.received(forward + WORK)).hasSize(2);
+    }
+
+    @Test
+    void another_cluster_executes_nothing_although_the_probe_has_met_the_right_node() {
+        meetStaging();
+        endpoint.on(forward, NOT_FORWARDED);
+        member.on(CLUSTER, DONE.ofDisks(STAGING)).on(WORK, DONE.ofDisks(PRODUCTION));
+
+        assertThatThrownBy(() -> ask(member, "")).hasMessageContaining("no endpoint could forward");
+
+        assertThat(member.incarnations()).containsExactly(STAGING, STAGING);
     }
 
     @Test
