@@ -6,7 +6,9 @@ import io.raftlite.NodeId;
 import io.raftlite.http.SimulatedLinks;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** A machine with a process that uses the shipped client. When the process closes its client, it connects another one. */
@@ -23,6 +25,7 @@ final class ClientHost extends ProcessHost {
     private int programs;
     private long pauses;
     private long gaps;
+    private final Map<StoreLedger, Long> indexesAtLastGap = new HashMap<>();
     private boolean hasLostResult;
 
     ClientHost(NodeId id, ClientRun run) {
@@ -74,7 +77,10 @@ final class ClientHost extends ProcessHost {
 
     /** Notes what the cluster says to this client. */
     void receives(String response) {
-        gaps += response.contains(ErrorCodes.HISTORY_GONE) ? 1 : 0;
+        if (response.contains(ErrorCodes.HISTORY_GONE)) {
+            gaps++;
+            run.stores().forEach(store -> indexesAtLastGap.put(store, store.index()));
+        }
         hasLostResult |= Stream.of(ErrorCodes.RESTORED, ErrorCodes.SESSION_EXPIRED, ErrorCodes.ALREADY_SEEN)
                 .anyMatch(code -> response.contains("\"code\":\"" + code + "\""));
     }
@@ -82,6 +88,11 @@ final class ClientHost extends ProcessHost {
     /** Returns how often a node has said that it lacks the changes that a watch needs. */
     long gaps() {
         return gaps;
+    }
+
+    /** Returns whether a position is from before the last of the {@link #gaps}, so that its watch may still have to read all keys again. */
+    boolean isBeforeLastGap(StoreLedger store, long position) {
+        return position < indexesAtLastGap.getOrDefault(store, 0L);
     }
 
     /** Returns whether the cluster has said that it has forgotten the result of a request. */

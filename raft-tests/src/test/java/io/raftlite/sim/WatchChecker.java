@@ -54,6 +54,10 @@ final class WatchChecker implements Consumer<KeyChange> {
         firstIndex = isFromNow ? position : startIndex;
         startIndex = isFromNow ? store.index() : startIndex;
         mergedIndex = Math.min(mergedIndex, store.index());
+        if (isFromNow && program.host.isBeforeLastGap(store, position)) {
+            // It has joined a watch whose gap is older than this checker, and gets the merged changes with that one.
+            gaps = Math.min(gaps, program.host.gaps() - 1);
+        }
     }
 
     /** Returns whether the watch may end at this position: it has met a gap before it had caught up. */
