@@ -93,15 +93,18 @@ class NodeOrderTest {
         assertThat(order.of(Purpose.STALE_READ)).startsWith(nodes.get(0));
     }
 
-    @Test
-    void renewals_do_not_return_to_a_leader_that_has_failed_them() {
+    @ParameterizedTest
+    @EnumSource(names = {"STALE_READ", "RENEWAL", "LEADER"})
+    void a_node_that_has_failed_any_call_is_avoided_by_all_that_need_a_leader(Purpose failed) {
         order.prefer(Purpose.LEADER, nodes.get(0));
-        assertThat(order.preferred(Purpose.RENEWAL)).contains(nodes.get(0));
+        order.prefer(Purpose.RENEWAL, nodes.get(0));
 
-        order.onFailed(Purpose.RENEWAL, nodes.get(0));
+        order.onFailed(failed, nodes.get(0));
 
-        assertThat(order.preferred(Purpose.RENEWAL)).isEmpty();
-        assertThat(order.leader()).contains(nodes.get(0));
+        for (Purpose purpose : List.of(Purpose.LEADER, Purpose.RENEWAL, Purpose.WATCH)) {
+            assertThat(order.preferred(purpose)).isEmpty();
+            assertThat(order.of(purpose)).endsWith(nodes.get(0));
+        }
     }
 
     @Test
