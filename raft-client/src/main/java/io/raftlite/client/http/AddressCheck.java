@@ -21,6 +21,8 @@ import okhttp3.Response;
  * <p>The address is asked for the disks of a group. Usually the client knows one of them, and that is all. Otherwise the endpoints decide:
  * they say which disks they find at that address, or if they cannot forward the question, which ones they have themselves. A process
  * belongs to one cluster, so one group decides for all groups of the port.
+ *
+ * <p>A node without a log may be of any cluster, so it does not pass. It would hold a command until it has a leader, and then execute it.
  */
 final class AddressCheck {
     /** How many of a port's groups are tried if the group of the request decides nothing. */
@@ -28,39 +30,60 @@ final class AddressCheck {
 
     /** The node at the address has responded, but must get no request. */
     static final class Rejection extends IOException {
-        private final boolean isOtherCluster;
+        private final Verdict verdict;
 
-        private Rejection(String reason, boolean isOtherCluster) {
+        private Rejection(String reason, Verdict verdict) {
             super(reason);
-            this.isOtherCluster = isOtherCluster;
+            this.verdict = verdict;
         }
 
         /** Returns whether the node is known to be of another cluster, and not only unconfirmed. */
         boolean isOtherCluster() {
-            return isOtherCluster;
+            return verdict == Verdict.OTHER_CLUSTER;
+        }
+
+        /** Returns whether the node holds no log, by which its cluster could be recognised. */
+        boolean isWithoutLog() {
+            return verdict == Verdict.WITHOUT_LOG;
         }
     }
 
     private enum Verdict {
         SAME_CLUSTER,
         OTHER_CLUSTER,
-        UNDECIDED
+        WITHOUT_LOG,
+        UNDECIDED;
+
+        private boolean decides() {
+            return this == SAME_CLUSTER || this == OTHER_CLUSTER;
+        }
     }
 
     /**
      * What a node says about one group.
      *
      * @param isEmpty whether it has the group, but names no disks: it holds no log yet, or runs release 1.0
+     * @param isWithoutLog whether it is empty for the first of these reasons
      * @param earlierDisks what its disks were called before a recovery
      */
-    private record Identity(String disks, boolean isEmpty, String earlierDisks, boolean isForwarded) {
-        private static Identity of(Response response) {
+    private record Identity(
+            String disks, boolean isEmpty, boolean isWithoutLog, String earlierDisks, boolean isForwarded) {
+        private static Identity of(Response response) throws IOException {
             String disks = KnownIncarnation.disksOf(response);
+            boolean isEmpty = disks.isEmpty() && response.isSuccessful();
             return new Identity(
                     disks,
-                    disks.isEmpty() && response.isSuccessful(),
+                    isEmpty,
+                    isEmpty && hasNoConfigurationEntry(response),
                     Objects.requireNonNullElse(response.header(Forwarding.RECOVERED_HEADER), ""),
                     response.header(Forwarding.FORWARDED_HEADER) != null);
+        }
+
+        private static boolean hasNoConfigurationEntry(Response response) throws IOException {
+            return Json.object(new String(HttpCaller.body(response), StandardCharsets.UTF_8))
+                    .filter(cluster ->
+                            Json.optionalNumber(cluster, "configurationIndex").orElse(-1) == 0)
+                    .isPresent();
         }
 
         private boolean descendsFrom(String others) {
@@ -85,15 +108,19 @@ final class AddressCheck {
     void run() throws IOException {
         String wanted = Endpoint.groupPath(node);
         Verdict verdict = judge(wanted);
-        List<String> others = verdict == Verdict.UNDECIDED ? otherGroups(wanted) : List.of();
-        for (int i = 0; i < others.size() && verdict == Verdict.UNDECIDED; i++) {
-            verdict = judge(others.get(i));
+        List<String> others = verdict.decides() ? List.of() : otherGroups(wanted);
+        for (int i = 0; i < others.size() && !verdict.decides(); i++) {
+            Verdict next = judge(others.get(i));
+            verdict = next == Verdict.UNDECIDED ? verdict : next;
         }
         if (verdict == Verdict.OTHER_CLUSTER) {
-            throw new Rejection("here, this address leads to another cluster than the endpoints do", true);
+            throw new Rejection("here, this address leads to another cluster than the endpoints do", verdict);
+        }
+        if (verdict == Verdict.WITHOUT_LOG) {
+            throw new Rejection("the node here has no log yet, so it may be of any cluster", verdict);
         }
         if (verdict == Verdict.UNDECIDED) {
-            throw new Rejection("a server responds here, but no endpoint confirms that it is this member", false);
+            throw new Rejection("a server responds here, but no endpoint confirms that it is this member", verdict);
         }
     }
 
@@ -101,6 +128,9 @@ final class AddressCheck {
         Identity found = caller.probe(node, group + ApiRoute.CLUSTER.path(), Identity::of);
         if (known.includesAny(group, found.disks)) {
             return Verdict.SAME_CLUSTER;
+        }
+        if (found.isWithoutLog) {
+            return Verdict.WITHOUT_LOG;
         }
         Verdict verdict = found.disks.isEmpty() && !found.isEmpty ? Verdict.UNDECIDED : askEndpoints(group, found);
         if (verdict == Verdict.SAME_CLUSTER) {
@@ -121,7 +151,7 @@ final class AddressCheck {
                 return found.descendsFrom(own.get().disks) ? Verdict.SAME_CLUSTER : Verdict.OTHER_CLUSTER;
             }
         }
-        // An empty node has no data that a request could read or change. Once it has some, it refuses the known disks.
+        // Nothing tells the clusters of release 1.0 apart, and their nodes must stay usable.
         return found.isEmpty || found.descendsFrom(known.of(group)) ? Verdict.SAME_CLUSTER : Verdict.UNDECIDED;
     }
 

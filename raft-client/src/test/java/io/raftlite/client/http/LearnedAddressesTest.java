@@ -24,6 +24,7 @@ class LearnedAddressesTest {
     private static final String STAGING = "s1 s2 s3";
     private static final String PRODUCTION = "p1 p2 p3";
     private static final Response DONE = new Response(200, "{}");
+    private static final Response WITHOUT_LOG = new Response(200, "{\"configurationIndex\":0}");
     private static final Response NOT_FORWARDED = problem(503, "not-forwarded", "not-applied", true);
 
     private final FakeNode endpoint = new FakeNode();
@@ -141,6 +142,37 @@ class LearnedAddressesTest {
         ask(member, "");
 
         assertThat(member.received(WORK)).isEmpty();
+    }
+
+    /** Such a node holds a command until it has a leader, and compares no disks before that. */
+    @Test
+    void a_node_without_a_log_gets_only_questions_about_itself() {
+        meetStaging();
+        endpoint.on(forward, NOT_FORWARDED);
+        member.on(CLUSTER, WITHOUT_LOG)
+                .on("/api/v1/status", DONE)
+                .on("/api/v1/kv", DONE)
+                .on("/submit", DONE);
+        HttpCaller caller = handles.group().caller();
+
+        assertThat(caller.get(member.url(), "/api/v1/status", WAIT)).succeedsWithin(WAIT);
+        assertThatThrownBy(() -> caller.get(member.url(), "/api/v1/kv/x", WAIT).join())
+                .hasMessageContaining("has no log yet");
+        assertThatThrownBy(() -> caller.poll(member.url(), ClientRequest.register(), WAIT)
+                        .join())
+                .hasMessageContaining("has no log yet");
+        assertThat(warning).isNotDone();
+    }
+
+    @Test
+    void a_group_without_a_log_does_not_vouch_for_its_port() {
+        runs(endpoint, ORDERS, STAGING);
+        endpoint.on(forward, NOT_FORWARDED);
+        memberLists("orders");
+        runs(member, ORDERS, PRODUCTION);
+        member.on("/groups/users" + CLUSTER, WITHOUT_LOG).on("/groups/users" + WORK, DONE);
+
+        assertRefused("/groups/users", "leads to another cluster");
     }
 
     @Test
