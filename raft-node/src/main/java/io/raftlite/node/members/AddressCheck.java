@@ -3,13 +3,16 @@ package io.raftlite.node.members;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.http.Security;
+import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import okhttp3.HttpUrl;
 import org.slf4j.Logger;
@@ -30,21 +33,30 @@ public final class AddressCheck {
 
     private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    /** How many groups a port is asked for, if it does not run the first ones. */
+    private static final int MAX_GROUPS = 3;
+
     private record Verdict(boolean isOtherLog, long nanos) {}
 
     private final String name;
     private final PeerApiClient unchecked;
+    private final LongSupplier clock;
     private final List<Supplier<Configuration>> groups = new CopyOnWriteArrayList<>();
     /** The latest verdicts, by host and port. */
     private final Map<String, Verdict> verdicts = new ConcurrentHashMap<>();
 
     /** @param name the name of this node in the log */
     public AddressCheck(String name, PeerApiClient unchecked) {
+        this(name, unchecked, System::nanoTime);
+    }
+
+    AddressCheck(String name, PeerApiClient unchecked, LongSupplier clock) {
         this.name = name;
+        this.clock = clock;
         this.unchecked = unchecked;
     }
 
-    /** Checks the addresses of a group's members, until the returned task is run. The first group with a member at a port judges that port. */
+    /** Checks the addresses of a group's members, until the returned task is run. The first group that runs at a member's port judges that port. */
     public Runnable add(Supplier<Configuration> group) {
         groups.add(group);
         return () -> groups.remove(group);
@@ -63,7 +75,7 @@ public final class AddressCheck {
 
     private void require(String port) throws IOException {
         Verdict last = verdicts.get(port);
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         boolean isOtherLog;
         if (last == null) {
             isOtherLog = ask(port);
@@ -90,27 +102,41 @@ public final class AddressCheck {
 
     /** Returns whether the node at a member's port has another log; false for the port of no member. */
     private boolean ask(String port) throws IOException {
+        int asked = 0;
         for (Supplier<Configuration> group : groups) {
             Configuration own = group.get();
-            for (Member member : own.members()) {
-                HttpUrl address = HttpUrl.parse(member.address());
-                if (own.logId() != 0 && address != null && port(address).equals(port)) {
-                    return ask(port, member, LogIdentity.of(own));
-                }
+            Optional<Member> member = own.logId() == 0 ? Optional.empty() : memberAt(port, own);
+            if (member.isEmpty()) {
+                continue;
+            }
+            Optional<LogIdentity> there = logAt(member.get());
+            if (there.isPresent()) {
+                return judge(port, member.get(), LogIdentity.of(own), there.get());
+            }
+            if (++asked == MAX_GROUPS) {
+                break;
             }
         }
         verdicts.remove(port);
         return false;
     }
 
-    private boolean ask(String port, Member member, LogIdentity own) throws IOException {
-        LogIdentity there = logAt(member);
+    private static Optional<Member> memberAt(String port, Configuration group) {
+        return group.members().stream()
+                .filter(member -> {
+                    HttpUrl address = HttpUrl.parse(member.address());
+                    return address != null && port(address).equals(port);
+                })
+                .findFirst();
+    }
+
+    private boolean judge(String port, Member member, LogIdentity own, LogIdentity there) {
         if (!own.isSame(there) && !own.isOther(there)) {
             // An empty node must be reached for its repair. It may get any log, so the next request asks again.
             verdicts.remove(port);
             return false;
         }
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         boolean isOtherLog = own.isOther(there);
         Verdict before = verdicts.put(port, new Verdict(isOtherLog, now));
         verdicts.values().removeIf(verdict -> now - verdict.nanos > UNUSED_NANOS);
@@ -126,15 +152,19 @@ public final class AddressCheck {
         return isOtherLog;
     }
 
-    private LogIdentity logAt(Member member) throws IOException {
+    /** Returns nothing if the node does not run the member's group. */
+    private Optional<LogIdentity> logAt(Member member) throws IOException {
         try {
-            return LogIdentity.of(unchecked.status(member.address()).status());
+            return Optional.of(LogIdentity.of(unchecked.status(member.address()).status()));
         } catch (PeerApiClient.RefusedException refused) {
+            if (refused.code().equals(ErrorCodes.NO_GROUP)) {
+                return Optional.empty();
+            }
             if (refused.status() >= 500 || refused.status() == 429) {
                 throw refused;
             }
-            // The node does not run the group, or does not take this one for a member.
-            return new LogIdentity(0, List.of());
+            // The node has no groups, or does not take this one for a member.
+            return Optional.of(new LogIdentity(0, List.of()));
         }
     }
 
