@@ -3,6 +3,7 @@ package io.raftlite.client.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.Handles;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
@@ -50,9 +51,13 @@ class BatchStreamTest {
     @BeforeEach
     void open() throws IOException {
         port.setSoTimeout(60_000);
-        BatchStreams streams = handles.queues().of(url).streams();
+        openStream(handles);
+    }
+
+    private void openStream(Handles client) throws IOException {
+        BatchStreams streams = client.queues().of(url).streams();
         streams.offered();
-        streams.openIfOffered(caller, url);
+        streams.openIfOffered(client.group().caller(), url);
         stream = accept("GET /api/v1/batches ");
         write(stream, "HTTP/1.1 101 OK\r\nConnection: upgrade\r\nUpgrade: raft-lite-batches\r\n\r\n");
         await().pollInterval(Duration.ofMillis(2)).atMost(LONG).until(() -> streams.current() != null);
@@ -134,6 +139,33 @@ class BatchStreamTest {
     private String nextAfter(String group) throws IOException {
         var unused = send(group);
         return read().target;
+    }
+
+    /** The address may have passed to another cluster, which then declines the batch. */
+    @Test
+    void a_batch_for_a_learned_address_names_the_disks_of_the_cluster() throws IOException {
+        try (FakeNode endpoint = new FakeNode().on("/work", new FakeNode.Response(200, "{}").ofDisks("s1 s2"));
+                Handles other = new Handles(LONG, endpoint.url())) {
+            HttpCaller learner = other.group().caller();
+            learner.get(endpoint.url(), "/work", LONG).join();
+            openStream(other);
+            Deadline deadline = Deadline.in(LONG);
+
+            new BatchCaller(learner, other.queues())
+                    .call(
+                            url,
+                            new Attempt(
+                                    ClientRequest.command("SET x=1"),
+                                    false,
+                                    deadline,
+                                    deadline,
+                                    (response, failure) -> {}));
+
+            DataInputStream in = new DataInputStream(stream.getInputStream());
+            ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+            assertThat(StreamFrames.Request.read(frame.getInt(), frame).incarnation())
+                    .isEqualTo("s1 s2");
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.raftlite.client.Handles;
 import io.raftlite.client.calls.GroupCalls;
 import io.raftlite.client.calls.NodeOrder.Purpose;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +74,18 @@ class IdleConnectionsTest {
 
         assertThat(reusesConnection(first)).isFalse();
         assertThat(reusesConnection(second)).isTrue();
+        assertThat(reusesConnection(first)).isTrue();
+    }
+
+    /** The nodes of a cluster usually differ only in their hosts. */
+    @Test
+    void another_host_with_the_same_port_keeps_its_idle_connections() {
+        fillPool(first);
+
+        group.caller()
+                .connections()
+                .dropIdleConnections(URI.create("http://other:" + first.url().getPort()));
+
         assertThat(reusesConnection(first)).isTrue();
     }
 

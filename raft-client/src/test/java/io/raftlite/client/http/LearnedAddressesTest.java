@@ -210,6 +210,26 @@ class LearnedAddressesTest {
     }
 
     @Test
+    void a_write_that_another_cluster_has_refused_counts_as_not_sent() {
+        meetStaging();
+        runs(member, "", STAGING);
+        askMemberItself("");
+        endpoint.close();
+        runs(member, "", PRODUCTION);
+        member.on("/api/v1/sessions", DONE.ofDisks(PRODUCTION));
+        handles.group().caller().connections().dropIdleConnections(endpoint.url());
+
+        assertThatThrownBy(() -> handles.group()
+                        .caller()
+                        .poll(member.url(), ClientRequest.register(), WAIT)
+                        .join())
+                .cause()
+                .isInstanceOfSatisfying(
+                        HttpFailure.class, failure -> assertThat(failure.sent()).isFalse());
+        assertThat(member.received("/api/v1/sessions")).hasSize(1);
+    }
+
+    @Test
     void a_late_response_does_not_clear_an_address_of_another_cluster() {
         meetStaging();
         endpoint.on(forward, NOT_FORWARDED);
