@@ -1,9 +1,13 @@
 package io.raftlite.node.members;
 
+import com.google.gson.JsonObject;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.http.Security;
+import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.ClusterResponse;
 import io.raftlite.protocol.ErrorCodes;
+import io.raftlite.protocol.RecordJson;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
@@ -22,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a node's requests to the HTTP API of a member from reaching another cluster. Thread-safe.
  *
  * <p>The address of a member comes from the log, and its host name may mean another machine here, as in another namespace of Kubernetes.
- * The handshake of the peer protocol notices that, but the HTTP API has none. So a request first asks for the status at the address, and
- * fails as if nothing listened there if that shows another log. The target needs no new feature for this, so it may run any release.
+ * The handshake of the peer protocol notices that, but the HTTP API has none. So a request first asks the node at the address for its log, and
+ * fails as if nothing listened there if that is another one. The target needs no new feature for this, so it may run any release.
  */
 public final class AddressCheck {
     private static final Logger logger = LoggerFactory.getLogger(AddressCheck.class);
@@ -109,7 +113,7 @@ public final class AddressCheck {
             if (member.isEmpty()) {
                 continue;
             }
-            Optional<LogIdentity> there = logAt(member.get());
+            Optional<LogIdentity> there = logAt(member.get(), LogIdentity.of(own));
             if (there.isPresent()) {
                 return judge(port, member.get(), LogIdentity.of(own), there.get());
             }
@@ -152,10 +156,20 @@ public final class AddressCheck {
         return isOtherLog;
     }
 
-    /** Returns nothing if the node does not run the member's group. */
-    private Optional<LogIdentity> logAt(Member member) throws IOException {
+    /**
+     * Returns nothing if the node does not run the member's group. Usually its list of members shows a disk in common, and that is all. Only its
+     * status has the log id, but a node with a slow disk may take seconds for that.
+     */
+    private Optional<LogIdentity> logAt(Member member, LogIdentity own) throws IOException {
         try {
-            return Optional.of(LogIdentity.of(unchecked.status(member.address()).status()));
+            JsonObject cluster =
+                    unchecked.get(member.address() + ApiRoute.CLUSTER.path(), PeerApiClient.STATUS_TIMEOUT);
+            LogIdentity listed = LogIdentity.of(
+                    0, RecordJson.read(ClusterResponse.class, cluster).members());
+            return Optional.of(
+                    own.isSame(listed)
+                            ? listed
+                            : LogIdentity.of(unchecked.status(member.address()).status()));
         } catch (PeerApiClient.RefusedException refused) {
             if (refused.code().equals(ErrorCodes.NO_GROUP)) {
                 return Optional.empty();

@@ -2,6 +2,7 @@ package io.raftlite.node.members;
 
 import io.raftlite.Configuration;
 import io.raftlite.Member;
+import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.StatusResponse;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +23,11 @@ record LogIdentity(long logId, List<Long> disks) {
     }
 
     static LogIdentity of(StatusResponse peer) {
-        return of(peer.logId(), peer.members().stream().flatMapToLong(member -> member.incarnation().stream()));
+        return of(peer.logId(), peer.members());
+    }
+
+    static LogIdentity of(long logId, List<MemberInfo> members) {
+        return of(logId, members.stream().flatMapToLong(member -> member.incarnation().stream()));
     }
 
     private static LogIdentity of(long logId, LongStream incarnations) {

@@ -81,6 +81,14 @@ class AddressCheckTest {
     }
 
     @Test
+    void a_member_with_a_known_disk_is_reached_although_it_sends_no_status() throws IOException {
+        responses.put("/groups/a/api/v1/cluster", "{\"members\":[{\"id\":\"B\",\"incarnation\":1}]}");
+        reports("a", OVERLOADED);
+
+        assertReached();
+    }
+
+    @Test
     void another_log_stays_refused_while_its_node_sends_no_status() throws IOException {
         reports("a", OTHER_LOG);
         assertRefused();
