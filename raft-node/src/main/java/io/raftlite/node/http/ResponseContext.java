@@ -36,6 +36,11 @@ public interface ResponseContext {
         return Optional.empty();
     }
 
+    /** Returns whether this node knows that it was removed from its group. */
+    default boolean isRemoved() {
+        return false;
+    }
+
     /** Returns the value of the header {@link #INCARNATION_HEADER} for responses; empty if it is not known yet. */
     default String incarnation() {
         return "";

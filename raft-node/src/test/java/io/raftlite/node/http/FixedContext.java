@@ -4,6 +4,16 @@ package io.raftlite.node.http;
 final class FixedContext implements ResponseContext {
     private final AccessDeniedLog refusals = new AccessDeniedLog("A");
     private final OverloadMonitor overload = new OverloadMonitor("A");
+    private volatile boolean isRemoved;
+
+    void remove() {
+        isRemoved = true;
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return isRemoved;
+    }
 
     @Override
     public String name() {

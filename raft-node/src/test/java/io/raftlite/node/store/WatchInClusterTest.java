@@ -168,6 +168,32 @@ class WatchInClusterTest {
         assertThat(response.headers().allValues("Connection")).doesNotContain("close");
     }
 
+    @Test
+    @Tag("long")
+    void a_removed_voter_closes_the_connection_after_any_response() throws Exception {
+        RaftNode leader = leader();
+        RaftNode removed = nodes.values().stream()
+                .filter(node -> node != leader)
+                .findFirst()
+                .orElseThrow();
+        HttpRequest request = HttpRequest.newBuilder(
+                        removed.config().advertise().resolve("/api/v1/cluster"))
+                .build();
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        assertThat(http.send(request, HttpResponse.BodyHandlers.discarding())
+                        .headers()
+                        .allValues("Connection"))
+                .doesNotContain("close");
+
+        change(leader, "remove", removed);
+
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(http.send(request, HttpResponse.BodyHandlers.discarding())
+                        .headers()
+                        .allValues("Connection"))
+                .containsExactly("close"));
+    }
+
     /** A learner never learns of its removal. It has no open watch here, so no stream has made it notice that it lacks a leader. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
