@@ -1,5 +1,7 @@
 package io.raftlite.sim;
 
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.node.kv.KeyValueMachine;
@@ -72,6 +74,14 @@ public final class ClientWiring {
     /** Replaces {@link SessionWindow#next}. */
     public static SessionWindow.Position next(SessionWindow window) {
         return sessionFaults().map(faults -> faults.number(window)).orElseGet(window::next);
+    }
+
+    /** Replaces {@link ClientRequest#of}. */
+    public static ClientRequest of(ClientRequest request, KnownIncarnation cluster) {
+        if (request.opensSession()) {
+            sessionFaults().ifPresent(faults -> faults.opens(cluster));
+        }
+        return request.of(cluster);
     }
 
     private static Optional<SessionFaults> sessionFaults() {

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.SessionWindow;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ final class SessionFaults {
             """.getBytes(StandardCharsets.UTF_8));
 
     private static final long IDLE_NANOS = 3 * SECOND;
+    private static final long LONGEST_CALL_NANOS = 20 * SECOND;
     private static final long UNKNOWN_IDS = 1L << 40;
 
     private static final class Session {
@@ -39,6 +41,7 @@ final class SessionFaults {
     private final ClientRun run;
     private final Lots random;
     private final IdentityHashMap<SessionWindow, Session> sessions = new IdentityHashMap<>();
+    private final IdentityHashMap<KnownIncarnation, Long> firstAskedNanos = new IdentityHashMap<>();
 
     SessionFaults(ClientHost host) {
         this.host = host;
@@ -46,10 +49,19 @@ final class SessionFaults {
         this.random = new Lots(run.plan().seed(), "sessions of " + host.id());
     }
 
-    /** The request for a further session names a cluster incarnation. So does that for a first one, if it goes to a learned address. */
+    /** Records that the client asks for a session. For a first one, it knows no incarnation until the response arrives. */
+    void opens(KnownIncarnation cluster) {
+        firstAskedNanos.put(cluster, run.now());
+    }
+
+    /** A first session is never refused, because the writes would then fail. At a learned address, its request looks like that for a further one. */
     boolean refuses(SimHttp.Message request) {
+        firstAskedNanos
+                .entrySet()
+                .removeIf(asked -> asked.getKey().isKnown() || run.now() - asked.getValue() > LONGEST_CALL_NANOS);
         boolean refuses = request.target().contains(ApiRoute.SESSIONS.path())
                 && request.headers().get("X-Raft-Life") != null
+                && firstAskedNanos.isEmpty()
                 && random.happens(0.2);
         run.count(ClientSituation.FURTHER_SESSION_REFUSED, refuses);
         return refuses;
