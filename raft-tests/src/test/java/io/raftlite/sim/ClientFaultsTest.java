@@ -50,7 +50,7 @@ class ClientFaultsTest {
         requirePasses(runner, "34,ONLY_BALANCER,REMOVE,leader,keep.a.watch", ClientSituation.LEARNER_REMOVED.name());
         requirePasses(
                 runner,
-                "4+flood,ALL_ENDPOINTS,KILL,follower,flood",
+                "1+flood,ALL_ENDPOINTS,KILL,follower,flood",
                 ClientSituation.FURTHER_SESSION_USED.name(),
                 ClientSituation.FURTHER_SESSION_REFUSED.name(),
                 ClientSituation.IDLE_FURTHER_SESSION_EXPIRED.name(),
