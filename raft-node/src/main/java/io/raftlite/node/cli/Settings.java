@@ -17,6 +17,9 @@ final class Settings {
     private static final Set<String> CLIENT_VARIABLES =
             Set.of("RAFT_ENDPOINTS", "RAFT_ONLY_ENDPOINTS", "RAFT_GROUP", "RAFT_STRICT", "RAFT_TOKEN_FILE");
 
+    /** By custom, this variable names the directory of an installation. */
+    private static final String HOME_VARIABLE = "RAFT_HOME";
+
     private static final String FLAG = "flag";
     private static final String DEFAULT = "default";
 
@@ -69,6 +72,7 @@ final class Settings {
         ours.entrySet()
                 .removeIf(variable -> !variable.getKey().startsWith("RAFT_")
                         || CLIENT_VARIABLES.contains(variable.getKey())
+                        || variable.getKey().equals(HOME_VARIABLE)
                         || SERVICE_VARIABLE.matcher(variable.getKey()).matches()
                         || SERVICE_PORT_VARIABLE.matcher(variable.toString()).matches());
         List<String> known =

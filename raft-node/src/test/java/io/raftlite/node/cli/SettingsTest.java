@@ -103,8 +103,17 @@ class SettingsTest {
 
     @Test
     void variables_of_other_programs_and_of_the_client_are_left_alone() {
-        Map<String, String> environment =
-                Map.of("PATH", "/bin", "RAFT", "x", "RAFT_GROUP", "orders", "RAFT_ENDPOINTS", "http://localhost:1");
+        Map<String, String> environment = Map.of(
+                "PATH",
+                "/bin",
+                "RAFT",
+                "x",
+                "RAFT_HOME",
+                "/opt",
+                "RAFT_GROUP",
+                "orders",
+                "RAFT_ENDPOINTS",
+                "http://localhost:1");
 
         assertThat(valueAndSource(resolve(Map.of(), environment, Map.of()), Setting.PORT))
                 .isEqualTo("5000 of default");
