@@ -20,7 +20,7 @@
  *   <li>{@link io.raftlite.client.recipes.CachedKeys}: a local copy of settings or addresses that follows the cluster.
  * </ul>
  *
- * <p>picocli and HdrHistogram are optional, because only the command line needs them.
+ * <p>picocli is optional, because only the command line needs it.
  */
 @SuppressWarnings("requires-automatic")
 module io.raftlite.client {
@@ -29,7 +29,6 @@ module io.raftlite.client {
     requires okhttp3;
     requires org.slf4j;
     requires static com.fasterxml.jackson.annotation;
-    requires static HdrHistogram;
     requires static info.picocli;
     requires static org.jspecify;
 

@@ -43,6 +43,14 @@ final class LoadGenerator {
         }
     }
 
+    static {
+        // HdrHistogram has no name of its own as a module, so module-info.java must not require it.
+        Optional<Module> histograms = ModuleLayer.boot().findModule("HdrHistogram");
+        if (histograms.isPresent()) {
+            LoadGenerator.class.getModule().addReads(histograms.get());
+        }
+    }
+
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_MICROS = TimeUnit.MINUTES.toMicros(10);
     private static final int DIGITS = 3;
