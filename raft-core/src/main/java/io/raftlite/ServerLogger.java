@@ -1,8 +1,10 @@
 package io.raftlite;
 
+import io.raftlite.names.MemberNames;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
@@ -38,6 +40,7 @@ final class ServerLogger {
     private final String name;
     private final Map<String, RecurringLogThrottle> throttles = new HashMap<>();
     private final Predicate<String> mayLog;
+    private MemberNames names = text -> text;
     private long summarizedTerm;
     private long heartbeats;
     private long summaryNanos;
@@ -48,24 +51,29 @@ final class ServerLogger {
         this.name = name;
     }
 
+    /** See {@link Raft#nameMembersWith}. */
+    void nameMembersWith(MemberNames names) {
+        this.names = names;
+    }
+
     /** Logs an event that happens once per role, vote or election. */
     void info(Tag tag, String event, Object... arguments) {
         if (logger.isInfoEnabled(tag.marker()) && mayLog.test(tag.name())) {
-            logger.info(tag.marker(), prefix(tag) + event, arguments);
+            logger.info(tag.marker(), prefix(tag) + event, withNames(arguments));
         }
     }
 
     /** Logs a problem that an operator should check. */
     void warn(Tag tag, String event, Object... arguments) {
         if (mayLog.test("WARN")) {
-            logger.warn(tag.marker(), prefix(tag) + event, arguments);
+            logger.warn(tag.marker(), prefix(tag) + event, withNames(arguments));
         }
     }
 
     /** Logs a decision that may recur with every message. */
     void debug(Tag tag, String event, Object... arguments) {
         if (logger.isDebugEnabled(tag.marker())) {
-            logger.debug(tag.marker(), prefix(tag) + event, arguments);
+            logger.debug(tag.marker(), prefix(tag) + event, withNames(arguments));
         }
     }
 
@@ -126,6 +134,12 @@ final class ServerLogger {
     private String recurring(NodeId peer, String event) {
         long count = throttle(peer, event).count(server.term(), server.now());
         return count == 0 ? "" : count == 1 ? event : event + " (" + count + " times since the last such line)";
+    }
+
+    private Object[] withNames(Object... arguments) {
+        return Stream.of(arguments)
+                .map(argument -> argument instanceof Throwable ? argument : names.replaceIds(String.valueOf(argument)))
+                .toArray();
     }
 
     static long millis(long nanos) {

@@ -3,6 +3,7 @@ package io.raftlite;
 import static io.raftlite.TestServer.B;
 import static io.raftlite.TestServer.C;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -73,6 +74,31 @@ class ServerLoggerTest {
         }
 
         assertThat(lines()).filteredOn(line -> line.contains("ignores C")).hasSize(1);
+    }
+
+    @Test
+    void a_follower_blames_a_firewall_only_when_its_leader_has_stayed_unreachable() {
+        TestServer server = TestServer.of(3, 1, NodeId.NONE, 1);
+        for (int i = 0; i < 60; i++) {
+            server.receive(new Heartbeat(server.from(B), 1, 0, 0));
+            server.raft.unreachable(B);
+            server.advance(Duration.ofMillis(100));
+        }
+
+        assertThat(events.list)
+                .filteredOn(event -> event.getMessage().contains("cannot connect to leader"))
+                .extracting(ILoggingEvent::getLevel, event -> event.getMessage().contains("firewall"))
+                .containsExactly(tuple(Level.INFO, false), tuple(Level.WARN, true));
+    }
+
+    @Test
+    void members_appear_with_their_display_names() {
+        TestServer server = TestServer.of(3, 1, NodeId.NONE, 1);
+        server.raft.nameMembersWith(text -> text.replace("B", "berlin"));
+
+        server.receive(new Heartbeat(server.from(B), 1, 0, 0));
+
+        assertThat(lines()).anyMatch(line -> line.endsWith("follows berlin"));
     }
 
     private List<String> lines() {
