@@ -3,12 +3,12 @@
  *
  * <pre>
  *   {@link KeyValueMachine}  applies commands, serves queries, takes snapshots
- *   {@link Keyspace}         the keys in an {@link ItemTree}, and their {@link Leases}
+ *   {@code Keyspace}         the keys in an {@code ItemTree}, and their {@code Leases}
  *   {@link Command}          text commands such as SET; {@link Reply} is their result
- *   {@link CommandKind}      binary commands: {@link StoreTransaction}, {@link LeaseCommand}; {@link CommandFormatter} describes them
- *   {@link Query}            reads; a {@link Scan} lists keys, and a {@link StoreView} has all of them at one moment
- *   {@link Load}             restores a backup through memory; {@link StoreReplacement} through a file
- *   {@link StoreFormat}      snapshots and backups, with {@link LeaseFormat}
+ *   {@code CommandKind}      binary commands: {@code StoreTransaction}, {@code LeaseCommand}; {@code CommandFormatter} describes them
+ *   {@link Query}            reads; a {@code Scan} lists keys, and a {@code StoreView} has all of them at one moment
+ *   {@link Load}             restores a backup through memory; {@code StoreReplacement} through a file
+ *   {@code StoreFormat}      snapshots and backups, with {@code LeaseFormat}
  * </pre>
  *
  * <p>Internal: it may change with every version. Only what {@code api.txt} lists stays as it is.
@@ -16,5 +16,4 @@
 @NullMarked
 package io.raftlite.node.kv;
 
-import io.raftlite.protocol.StoreTransaction;
 import org.jspecify.annotations.NullMarked;

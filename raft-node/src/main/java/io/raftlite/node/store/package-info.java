@@ -1,14 +1,15 @@
 /**
- * The routes and memory limits of the key-value store. It uses the node's internal types, so it is no model for an application.
+ * The key-value store on a node: {@link KeyValueNode} starts a member that runs it. The other classes are its routes and memory
+ * limits. They use the node's internal types, so they are no model for an application.
  *
  * <pre>
- *   {@link StoreMachine}    the state machine with memory limits: {@link StoreCapacity}, {@link ClientQuotas}
- *   {@link KeyValueRoutes}  all routes, from the classes named Handlers
- *   {@link StoreWrites}     submits their commands
- *   {@link ChangeHistory}   the latest changes, which {@link Watches} streams to clients
- *   {@link StoreMonitor}    periodic work: {@link AbandonedLoadCleaner}, {@link PeerStoreLimits}
- *   {@link StoreRestore}    restores a backup
- *   {@link StoreBudgets}    the limits that all stores of a node share
+ *   {@code StoreMachine}    the state machine with memory limits: {@code StoreCapacity}, {@code ClientQuotas}
+ *   {@code KeyValueRoutes}  all routes, from the classes named Handlers
+ *   {@code StoreWrites}     submits their commands
+ *   {@code ChangeHistory}   the latest changes, which {@code Watches} streams to clients
+ *   {@code StoreMonitor}    periodic work: {@code AbandonedLoadCleaner}, {@code PeerStoreLimits}
+ *   {@code StoreRestore}    restores a backup
+ *   {@code StoreBudgets}    the limits that all stores of a node share
  * </pre>
  *
  * <p>Internal: it may change with every version. Only what {@code api.txt} lists stays as it is.
