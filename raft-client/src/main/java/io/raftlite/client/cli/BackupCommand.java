@@ -36,7 +36,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Saves the data of the cluster to a file.",
             "Without --group, nodes with groups are saved to a directory, each group at its own moment."
-        })
+        },
+        footer = {"raft-client backup monday.raft", "raft-client backup --verify monday.raft"})
 final class BackupCommand extends Subcommand {
     /** Names of standard output. Opening one of them again would overwrite what was already printed. */
     static final Set<String> STANDARD_OUTPUTS = Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");

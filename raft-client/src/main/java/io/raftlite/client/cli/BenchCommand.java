@@ -17,15 +17,12 @@ import picocli.CommandLine.Option;
 /** {@code bench}: measures throughput and latency of the cluster. */
 @Command(
         name = "bench",
-        sortOptions = false,
         description = "Writes and reads as fast as it can, or at a fixed rate, and reports throughput and latency.",
-        footerHeading = "%nExamples:%n",
         footer = {
-            "  raft-client bench                        64 writers for 10 seconds",
-            "  raft-client bench --clients 1,16,64      three runs, with a row for each",
-            "  raft-client bench --reads 50             half of them linearizable reads",
-            "  raft-client bench --rate 2000            2,000 commands a second",
-            "",
+            "raft-client bench                    # 64 writers for 10 seconds",
+            "raft-client bench --clients 1,16,64  # three runs, with a row for each",
+            "raft-client bench --reads 50         # half of them linearizable reads",
+            "raft-client bench --rate 2000        # 2,000 commands a second",
             "It writes keys that begin with bench-, and removes them at the end."
         })
 final class BenchCommand extends Subcommand {

@@ -13,13 +13,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "check",
         description = {
-            "perf loads the cluster for ten seconds, and checks whether it is fast enough.",
-            "data checks whether all members hold the same data, and names one that differs."
+            "Checks the speed of the cluster, or whether its members hold the same data.",
+            "perf loads it for ten seconds, and removes its keys afterwards. The exit code is 0 if 64 writers do at least 1,000",
+            "writes a second, 99 of 100 take at most 100 ms, and none fails; else it is 1.",
+            "data compares the members, and names one that differs."
         },
-        footer = {
-            "Fast enough is: 64 writers do at least 1,000 writes a second, 99 of 100 take at most",
-            "100 ms, and none fails. Exit code 0 if so, else 1. The test keys are removed."
-        })
+        footer = {"raft-client check perf", "raft-client check data"})
 final class CheckCommand extends Subcommand {
     private static final Workload WORKLOAD =
             new Workload(64, Duration.ofSeconds(10), Duration.ofSeconds(3), 128, 10_000, 0, 0);

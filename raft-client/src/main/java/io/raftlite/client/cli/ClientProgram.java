@@ -98,8 +98,6 @@ public final class ClientProgram {
                 // Words that begin with @ are not files, and -hello is not -h with a value.
                 .setExpandAtFiles(false)
                 .setPosixClusteredShortOptionsAllowed(false)
-                .setColorScheme(CommandLine.Help.defaultColorScheme(
-                        terminal.coloured() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
                 .setParameterExceptionHandler((wrong, arguments) -> reportUsageError(wrong, terminal.err()))
                 .setExecutionExceptionHandler((failure, ran, parsed) -> failed(
                         AllGroups.withGroupHint(failure, (RaftClientCommand)

@@ -7,7 +7,11 @@ import picocli.CommandLine.Command;
 @Command(
         name = CompletionCommand.NAME,
         description = "Prints a script that completes commands and options in bash and zsh.",
-        footer = "Put this into ~/.bashrc or ~/.zshrc: source <(raft-client completion)")
+        footer = {
+            "raft-client completion > raft-client.bash",
+            "To load it in every shell, put this into ~/.bashrc or ~/.zshrc:",
+            "source <(raft-client completion)"
+        })
 final class CompletionCommand extends Subcommand {
     static final String NAME = "completion";
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "context",
         description = "Lists the clusters that you have saved, and marks the one in use.",
-        footer = "For example: raft-client context save test -e http://host1:5000,http://host2:5000")
+        footer = {"raft-client context", "raft-client context save test -e http://host1:5000,http://host2:5000"})
 final class ContextCommand extends Subcommand {
 
     @Override
@@ -31,7 +31,8 @@ final class ContextCommand extends Subcommand {
     @Command(
             name = "save",
             mixinStandardHelpOptions = true,
-            description = "Saves --endpoints, --group, and the files for TLS and tokens under a name, and uses it.")
+            description = "Saves --endpoints, --group, and the files for TLS and tokens under a name, and uses it.",
+            footer = "raft-client context save local -e http://localhost:5000")
     int save(@Parameters(paramLabel = "NAME") String name) throws IOException {
         contexts().save(name, root().connectionVariables());
         return use(name);
@@ -40,7 +41,8 @@ final class ContextCommand extends Subcommand {
     @Command(
             name = "use",
             mixinStandardHelpOptions = true,
-            description = "Uses a context wherever neither --endpoints nor RAFT_ENDPOINTS says otherwise.")
+            description = "Uses a context wherever neither --endpoints nor RAFT_ENDPOINTS says otherwise.",
+            footer = "raft-client context use local")
     int use(@Parameters(paramLabel = "NAME") String name) throws IOException {
         contexts().use(name);
         print("using " + name + ": " + describe(name));
@@ -48,7 +50,11 @@ final class ContextCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Forgets a context.")
+    @Command(
+            name = "remove",
+            mixinStandardHelpOptions = true,
+            description = "Forgets a context.",
+            footer = "raft-client context remove local")
     int remove(@Parameters(paramLabel = "NAME") String name) throws IOException {
         contexts().remove(name);
         return ExitCode.DONE;

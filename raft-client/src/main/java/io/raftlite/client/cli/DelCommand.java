@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code del}: removes keys. */
-@Command(name = "del", description = "Removes keys, and prints how many existed.")
+@Command(
+        name = "del",
+        description = "Removes keys, and prints how many existed.",
+        footer = {"raft-client del x y", "raft-client del --prefix orders/"})
 final class DelCommand extends Subcommand {
     private static final String USAGE = "raft-client del KEY [KEY ...], or raft-client del --prefix PREFIX";
 

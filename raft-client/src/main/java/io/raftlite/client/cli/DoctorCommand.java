@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 /** {@code doctor}: lists the problems of the cluster, and the commands that fix them. */
 @Command(
         name = "doctor",
-        description = "Examines every node, and lists problems and how to fix them. Exit code 0 if none, else 1.")
+        description = "Examines every node, and lists problems and how to fix them. Exit code 0 if none, else 1.",
+        footer = {"raft-client doctor", "raft-client doctor --bundle report.zip"})
 final class DoctorCommand extends Subcommand {
     private static final String NOT_INSIDE =
             "It has no keys, values, commands, tokens or passwords. It does have the names"

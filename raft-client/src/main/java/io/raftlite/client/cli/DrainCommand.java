@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "drain",
         description =
-                "Makes a node give up all leaderships and take none, also after a restart. Exit code 1 if it still leads.")
+                "Makes a node give up all leaderships and take none, also after a restart. Exit code 1 if it still leads.",
+        footer = {"raft-client drain B", "raft-client drain B --undo"})
 final class DrainCommand extends Subcommand {
     @Parameters(paramLabel = "ID", description = "the node")
     private String id = "";

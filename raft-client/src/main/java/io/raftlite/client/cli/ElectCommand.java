@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
             "Runs a command while this process leads, and exits with its exit code.",
             "All others that were started with the same NAME wait. If leadership is lost, the command is ended, and"
                     + " starts again when this process leads again. It finds the fencing token in RAFT_LOCK_TOKEN."
-        })
+        },
+        footer = "raft-client elect scheduler --as host1 -- sleep 60")
 final class ElectCommand extends Subcommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "the election, one word without =")

@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
         description = {
             "Writes the keys with a prefix as JSON Lines, all from one moment.",
             "It needs one of its options; for all keys: raft-client export --prefix \"\""
-        })
+        },
+        footer = "raft-client export --prefix config/ -f config.jsonl")
 final class ExportCommand extends Subcommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "only the keys that begin with it")
     private String prefix = "";

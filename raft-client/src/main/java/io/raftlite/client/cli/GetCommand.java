@@ -17,7 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code get}: prints the value of a key, and nothing else. */
-@Command(name = "get", description = "Prints the value of a key. Exit code 1 if it has none.")
+@Command(
+        name = "get",
+        description = "Prints the value of a key. Exit code 1 if it has none.",
+        footer = {"raft-client get x", "raft-client get x --watch"})
 final class GetCommand extends Subcommand {
 
     @Parameters(paramLabel = "KEY", description = "the key")

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         name = "groups",
         description =
                 "Lists the groups, with leader, health, members and size; its subcommands change them. Exit code 0"
-                        + " if all take commands, else 3.")
+                        + " if all take commands, else 3.",
+        footer = "raft-client groups")
 final class GroupsCommand extends Subcommand {
     /** More requests at a time would wait for connections until they time out. */
     private static final int CONCURRENCY = 8;
@@ -180,7 +181,11 @@ final class GroupsCommand extends Subcommand {
         return DisplayText.size(bytes);
     }
 
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Creates a group; can be repeated.")
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = "Creates a group; can be repeated.",
+            footer = "raft-client groups create orders --replicas 3")
     int create(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
@@ -231,7 +236,8 @@ final class GroupsCommand extends Subcommand {
     @Command(
             name = "move",
             mixinStandardHelpOptions = true,
-            description = "Moves a group's replica from one node to another. The opposite move cancels it.")
+            description = "Moves a group's replica from one node to another. The opposite move cancels it.",
+            footer = "raft-client groups move orders C D")
     int move(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "FROM") String from,
@@ -247,7 +253,8 @@ final class GroupsCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description =
                     "Prints the moves that spread the groups over zones and nodes; --yes makes them. Exit code 3 if"
-                            + " groups must wait for a node.")
+                            + " groups must wait for a node.",
+            footer = "raft-client groups rebalance")
     int rebalance(
             @Option(
                             names = "--parallel",
@@ -268,7 +275,8 @@ final class GroupsCommand extends Subcommand {
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
-            description = "Deletes a group; asks first. The nodes keep its files for up to a day.")
+            description = "Deletes a group; asks first. The nodes keep its files for up to a day.",
+            footer = "raft-client groups delete orders")
     int delete(@Parameters(paramLabel = "NAME") String name, @Mixin Wait wait) throws IOException {
         requireName(name);
         confirm("Delete the group " + name + " with all its data?");
@@ -279,7 +287,8 @@ final class GroupsCommand extends Subcommand {
     @Command(
             name = "prune",
             mixinStandardHelpOptions = true,
-            description = "Deletes the leftover of a group at one node, unless that is a member; asks first.")
+            description = "Deletes the leftover of a group at one node, unless that is a member; asks first.",
+            footer = "raft-client groups prune orders C")
     int prune(@Parameters(paramLabel = "NAME") String name, @Parameters(paramLabel = "NODE") String node)
             throws IOException {
         requireName(name);
@@ -296,7 +305,8 @@ final class GroupsCommand extends Subcommand {
             name = "purge",
             mixinStandardHelpOptions = true,
             description =
-                    "Removes the deleted copies of a group now, which the nodes otherwise keep for a day; asks first.")
+                    "Removes the deleted copies of a group now, which the nodes otherwise keep for a day; asks first.",
+            footer = "raft-client groups purge orders")
     int purge(@Parameters(paramLabel = "NAME") String name) throws IOException {
         requireName(name);
         confirm("Remove the deleted copies of " + name + " from every node? That cannot be undone.");

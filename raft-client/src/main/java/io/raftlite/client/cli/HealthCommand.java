@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "health",
         description = "Checks whether the cluster takes commands. Exit code 0 if it does, even if degraded; else 3."
-                + " Without --group, it checks all groups.")
+                + " Without --group, it checks all groups.",
+        footer = "raft-client health --wait 30s --all")
 final class HealthCommand extends Subcommand {
     private static final long POLL_MILLIS = 100;
 

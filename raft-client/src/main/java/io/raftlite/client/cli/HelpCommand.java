@@ -12,7 +12,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code help}: prints the same as {@code --help}. */
-@Command(name = "help", description = "Shows the help of a command, such as: help members add.")
+@Command(
+        name = "help",
+        description = "Shows the help of a command, such as: help members add.",
+        footer = "raft-client help members add")
 final class HelpCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -35,7 +38,7 @@ final class HelpCommand implements Callable<Integer> {
             }
             asked = subcommand;
         }
-        asked.usage(self.getOut(), self.getColorScheme());
+        asked.usage(self.getOut());
         return ExitCode.DONE;
     }
 }

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
             "Loads keys from an export of Raft Lite, etcd or Consul.",
             "It reads the output of raft-client export, etcdctl get --prefix -w json, and consul kv export.",
             "The exit code is 1 if something was left out. An import can be repeated."
-        })
+        },
+        footer = "raft-client import -f config.jsonl --dry-run")
 final class ImportCommand extends Subcommand {
     @Option(
             names = {"-f", "--file"},

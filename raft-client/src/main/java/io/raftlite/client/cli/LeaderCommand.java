@@ -7,7 +7,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** {@code leader}: prints the leader. */
-@Command(name = "leader", description = "Prints the name and the address of the leader.")
+@Command(name = "leader", description = "Prints the name and the address of the leader.", footer = "raft-client leader")
 final class LeaderCommand extends Subcommand {
 
     @Override

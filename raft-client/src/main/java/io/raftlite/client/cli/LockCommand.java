@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
             "Runs a command while it holds a lock, and exits with its exit code.",
             "The command finds the fencing token in RAFT_LOCK_TOKEN. If the lock is lost, the command is ended, and the"
                     + " exit code is 3."
-        })
+        },
+        footer = "raft-client lock jobs/nightly -- echo backing up")
 final class LockCommand extends Subcommand {
     /** The environment variable with the fencing token, which is unrelated to access tokens. */
     static final String TOKEN = "RAFT_LOCK_TOKEN";

@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 /** {@code logs}: shows the logs of all nodes as one, and sets how much they write. */
 @Command(
         name = "logs",
-        description = "Shows the latest lines of the logs of all nodes, in the order of time, without commands.")
+        description = "Shows the latest lines of the logs of all nodes, in the order of time, without commands.",
+        footer = "raft-client logs --follow")
 final class LogsCommand extends Subcommand {
     private static final long POLL_MILLIS = 1_000;
 

@@ -23,7 +23,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code members}: shows the members of the cluster, and changes them one at a time. */
-@Command(name = "members", description = "Shows the members of the cluster; its subcommands change them.")
+@Command(
+        name = "members",
+        description = "Shows the members of the cluster; its subcommands change them.",
+        footer = "raft-client members")
 final class MembersCommand extends Subcommand {
     /** The options shared by the subcommands that change the membership. */
     static final class ChangeOptions {
@@ -46,7 +49,11 @@ final class MembersCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the members.")
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Shows the members.",
+            footer = "raft-client members list")
     int list() {
         return call();
     }
@@ -54,7 +61,8 @@ final class MembersCommand extends Subcommand {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Adds a member: a voter once it has caught up.")
+            description = "Adds a member: a voter once it has caught up.",
+            footer = "raft-client members add D --url http://localhost:5003")
     int add(
             @Parameters(paramLabel = "ID|URL", description = "its id, which may be its address") String id,
             @Option(names = "--url", paramLabel = "URL", description = "its address, unless the id is the address")
@@ -96,7 +104,8 @@ final class MembersCommand extends Subcommand {
             name = "remove",
             mixinStandardHelpOptions = true,
             description =
-                    "Removes a member; on nodes with several groups, from each of them, after moving its groups to other nodes. Asks first.")
+                    "Removes a member; on nodes with several groups, from each of them, after moving its groups to other nodes. Asks first.",
+            footer = "raft-client members remove D")
     int remove(
             @Parameters(paramLabel = "ID") String id,
             @Option(
@@ -119,17 +128,29 @@ final class MembersCommand extends Subcommand {
         }
     }
 
-    @Command(name = "promote", mixinStandardHelpOptions = true, description = "Makes a learner a voter.")
+    @Command(
+            name = "promote",
+            mixinStandardHelpOptions = true,
+            description = "Makes a learner a voter.",
+            footer = "raft-client members promote D")
     int promote(@Parameters(paramLabel = "ID") String id, @Mixin ChangeOptions options) throws IOException {
         return execute("promote", id, options, admin -> admin.promote(id));
     }
 
-    @Command(name = "demote", mixinStandardHelpOptions = true, description = "Makes a voter a learner.")
+    @Command(
+            name = "demote",
+            mixinStandardHelpOptions = true,
+            description = "Makes a voter a learner.",
+            footer = "raft-client members demote D")
     int demote(@Parameters(paramLabel = "ID") String id, @Mixin ChangeOptions options) throws IOException {
         return execute("demote", id, options, admin -> admin.demote(id));
     }
 
-    @Command(name = "move", mixinStandardHelpOptions = true, description = "Changes the address of a member.")
+    @Command(
+            name = "move",
+            mixinStandardHelpOptions = true,
+            description = "Changes the address of a member.",
+            footer = "raft-client members move D http://localhost:5004")
     int move(
             @Parameters(paramLabel = "ID") String id,
             @Parameters(paramLabel = "URL") String url,
@@ -158,7 +179,8 @@ final class MembersCommand extends Subcommand {
             name = "replace",
             mixinStandardHelpOptions = true,
             description = "Adds a member, and gives it the vote of another; on nodes with several groups, in each of"
-                    + " them. Asks first.")
+                    + " them. Asks first.",
+            footer = "raft-client members replace C D http://localhost:5003")
     int replace(
             @Parameters(paramLabel = "OLD") String old,
             @Parameters(paramLabel = "NEW-ID") String id,
@@ -193,7 +215,8 @@ final class MembersCommand extends Subcommand {
             name = "repair",
             mixinStandardHelpOptions = true,
             description =
-                    "Brings back a member whose disk was wiped, damaged or rolled back, in every group that needs it. Asks first.")
+                    "Brings back a member whose disk was wiped, damaged or rolled back, in every group that needs it. Asks first.",
+            footer = "raft-client members repair B")
     int repair(
             @Parameters(paramLabel = "ID") String id,
             @Option(
@@ -235,7 +258,8 @@ final class MembersCommand extends Subcommand {
             name = "upgrade",
             mixinStandardHelpOptions = true,
             description =
-                    "Raises the version of the program's rules, once every member knows it; on nodes with several groups, in each of them. This ends the way back to older releases. Asks first.")
+                    "Raises the version of the program's rules, once every member knows it; on nodes with several groups, in each of them. This ends the way back to older releases. Asks first.",
+            footer = "raft-client members upgrade")
     int upgrade(
             @Option(names = "--to", paramLabel = "N", description = "the version [the highest that any member knows]")
                     @Nullable

@@ -33,21 +33,17 @@ import picocli.CommandLine.ScopeType;
         name = "raft-client",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
-        sortOptions = false,
-        description = "Talks to a Raft cluster. Any endpoint will do: the client finds the leader.",
-        footerHeading = "%nExamples:%n",
+        customSynopsis = "raft-client [OPTIONS] COMMAND",
+        description = {
+            "Reads, writes and operates a Raft Lite cluster. Any endpoint will do: the client finds the leader.",
+            "In place of a command, you can give a text to replicate."
+        },
         footer = {
-            "  raft-client \"SET x=100\"            replicates a command, prints OK",
-            "  raft-client get x                  prints 100",
-            "  raft-client submit -f commands.txt one command a line",
-            "  raft-client status --watch",
-            "  raft-client lock nightly -- ./backup.sh",
-            "",
-            "Exit codes: 0 done, 1 negative result, 2 usage, 3 cluster unavailable,",
-            "4 outcome unknown, 5 refused, 6 invalid command, 70 a bug.",
-            "Environment: RAFT_ENDPOINTS, RAFT_ONLY_ENDPOINTS, RAFT_GROUP, RAFT_TLS_CA,",
-            "RAFT_TLS_CERT, RAFT_TLS_KEY, RAFT_TLS_KEY_PASSWORD_FILE, RAFT_TOKEN_FILE,",
-            "RAFT_STRICT, NO_COLOR."
+            "raft-client \"SET x=100\"   # prints OK",
+            "raft-client get x         # prints 100",
+            "raft-client status",
+            "Exit codes: 0 done, 1 negative result, 2 usage, 3 cluster unavailable, 4 outcome unknown, 5 refused,"
+                    + " 6 invalid command, 70 a bug. NO_COLOR turns colours off."
         })
 final class RaftClientCommand implements Callable<Integer> {
     private static final String TLS_CA = "RAFT_TLS_CA";
@@ -99,7 +95,7 @@ final class RaftClientCommand implements Callable<Integer> {
 
     @Option(
             names = {"-e", "--endpoints"},
-            paramLabel = "URL,…",
+            paramLabel = "URL,...",
             scope = ScopeType.INHERIT,
             description =
                     "addresses of one or more nodes; else --context, RAFT_ENDPOINTS, the context in use, or ports 5000 to 5002 of localhost")
@@ -129,7 +125,7 @@ final class RaftClientCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORM",
             scope = ScopeType.INHERIT,
-            description = "text, table or json [text]")
+            description = "the form of the output: text, table or json [text]")
     private CommandContext.Format format = CommandContext.Format.text;
 
     @Option(
@@ -215,8 +211,27 @@ final class RaftClientCommand implements Callable<Integer> {
                 line.addSubcommand(subcommand.get());
             }
         });
+        if (isHelp) {
+            HelpPage.install(line, RaftClientCommand::heading);
+        }
         line.registerConverter(Duration.class, RaftClientCommand::duration);
         return line;
+    }
+
+    /** Returns where the help lists a command or an option. */
+    private static String heading(String name) {
+        return switch (name) {
+            case "submit", "get", "set", "del", "scan", "export", "import", "lock", "elect" ->
+                "Commands for keys and locks";
+            case "status", "leader", "health", "doctor", "usage", "logs", "bench", "check" ->
+                "Commands that examine the cluster";
+            case "context", CompletionCommand.NAME, "help" -> "Other commands";
+            case "--endpoints", "--only-endpoints", "--context", "--group", "--timeout" ->
+                "Options that choose the cluster";
+            case "--tls-ca", "--tls-cert", "--tls-key", "--tls-key-password-file", "--token-file" ->
+                "Options for TLS and tokens";
+            default -> name.startsWith("-") ? "Other options" : "Commands that operate the cluster";
+        };
     }
 
     /** Returns the names of all subcommands, and of theirs, such as {@code members repair}. */

@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
         name = "recover",
         description =
                 "Lets the survivors continue after a majority was lost for good. Without --yes, it only prints the plan."
-                        + " Exit code 1 if a group does not continue.")
+                        + " Exit code 1 if a group does not continue.",
+        footer = "raft-client recover --lost B,C")
 final class RecoverCommand extends Subcommand {
 
     private static final int DEFAULT_NODES = 3;

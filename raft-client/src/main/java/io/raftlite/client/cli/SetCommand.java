@@ -16,7 +16,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code set}: sets the value of a key. */
-@Command(name = "set", description = "Sets the value of a key.")
+@Command(
+        name = "set",
+        customSynopsis = "raft-client set [OPTIONS] KEY VALUE",
+        description = "Sets the value of a key.",
+        footer = {"raft-client set x 100", "raft-client set session/ann online --ttl 30s"})
 final class SetCommand extends Subcommand {
     private static final String STANDARD_INPUT = "-";
     private static final String BINARY_HINT = "--binary keeps every byte";

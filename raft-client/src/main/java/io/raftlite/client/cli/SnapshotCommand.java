@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 /** {@code snapshot}: makes a node save a snapshot. */
 @Command(
         name = "snapshot",
-        description = "Makes a node save a snapshot and shorten its log: the named one, else the first that responds.")
+        description = "Makes a node save a snapshot and shorten its log: the named one, else the first that responds.",
+        footer = "raft-client snapshot B")
 final class SnapshotCommand extends Subcommand {
 
     @Parameters(paramLabel = "ID", arity = "0..1", description = "the id or the name of the node")

@@ -9,7 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code status}: shows every node and the health of the cluster. */
-@Command(name = "status", description = "Shows every node and the health of the cluster.")
+@Command(
+        name = "status",
+        description = "Shows every node and the health of the cluster.",
+        footer = "raft-client status --watch")
 final class StatusCommand extends Subcommand {
     private static final long POLL_MILLIS = 1_000;
 

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Replicates the words as one command, or each line of a file or of standard input.",
             "Blank lines and those that begin with # are skipped."
-        })
+        },
+        footer = {"raft-client submit \"SET x=100\"", "raft-client submit -f commands.txt"})
 final class SubmitCommand extends Subcommand {
 
     @Parameters(

@@ -7,7 +7,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code transfer}: transfers leadership. */
-@Command(name = "transfer", description = "Transfers leadership to a member, or to the best suited one.")
+@Command(
+        name = "transfer",
+        description = "Transfers leadership to a member, or to the best suited one.",
+        footer = "raft-client transfer B")
 final class TransferCommand extends Subcommand {
 
     @Parameters(paramLabel = "ID", arity = "0..1", description = "the new leader; else the best suited member")

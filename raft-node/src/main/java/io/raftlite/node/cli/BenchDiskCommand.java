@@ -21,6 +21,7 @@ final class BenchDiskCommand {
 
     static CommandSpec spec() {
         CommandSpec spec = CommandSpecs.command(
+                "bench-disk .",
                 "Measures how long a disk takes to make 4 KiB durable, and which rate of commits that allows.",
                 "It writes for three seconds to a file of its own in DIR, and deletes it.");
         spec.addPositional(CommandSpecs.directory("a directory on the disk, such as that of --data"));

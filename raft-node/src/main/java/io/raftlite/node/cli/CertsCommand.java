@@ -45,12 +45,10 @@ final class CertsCommand {
 
     static CommandSpec spec() {
         CommandSpec spec = CommandSpecs.command(
+                "certs --out certs A=localhost B=localhost C=localhost client",
                 "Creates certificates for a trial of TLS: a CA, and files for each node and client.",
                 "ID=HOST is a node and the host of its address; a name alone is a client.",
                 "ID=HOST,OTHER also has another name of the node, such as that of a load balancer.");
-        spec.usageMessage()
-                .sortOptions(false)
-                .footer("", "Example: raft-node certs --out certs A=localhost B=localhost C=localhost client");
         spec.addOption(CommandSpecs.required(
                 "--out", Path.class, "DIR", "the directory for the files; an existing CA is reused"));
         spec.addPositional(PositionalParamSpec.builder()

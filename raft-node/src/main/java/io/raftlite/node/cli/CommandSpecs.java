@@ -9,9 +9,10 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class CommandSpecs {
     private CommandSpecs() {}
 
-    static CommandSpec command(String... description) {
+    /** @param example the arguments of a call that the help shows */
+    static CommandSpec command(String example, String... description) {
         CommandSpec spec = CommandSpec.create().mixinStandardHelpOptions(true);
-        spec.usageMessage().description(description);
+        spec.usageMessage().description(description).footer("raft-node " + example);
         return spec;
     }
 

@@ -33,21 +33,23 @@ final class DataCommand {
     private DataCommand() {}
 
     static CommandSpec spec() {
-        CommandSpec spec = CommandSpecs.command("Inspects the data directory of a stopped node. Nothing is changed.");
-        spec.usageMessage().synopsisSubcommandLabel("(inspect | verify | dump)");
-        spec.addSubcommand("inspect", spec("Lists the content of the directory, and what is incomplete or damaged."));
+        CommandSpec spec = CommandSpecs.command(
+                "data inspect data/A", "Inspects the data directory of a stopped node. Nothing is changed.");
+        spec.addSubcommand(
+                "inspect", spec("inspect", "Lists the content of the directory, and what is incomplete or damaged."));
         spec.addSubcommand(
                 "verify",
-                spec("Reads every byte; the exit code is 0 if there is no damage (an incomplete last write is"
-                        + " none), else 1."));
-        spec.addSubcommand("dump", spec("Lists the entries of the log."));
+                spec(
+                        "verify",
+                        "Reads every byte, and looks for damage. The exit code is 0 if there is none, else 1. An incomplete last write is no damage."));
+        spec.addSubcommand("dump", spec("dump", "Lists the entries of the log."));
         return spec;
     }
 
-    private static CommandSpec spec(String description) {
-        CommandSpec spec = CommandSpecs.command(description);
+    private static CommandSpec spec(String name, String description) {
+        CommandSpec spec = CommandSpecs.command("data " + name + " data/A", description);
         spec.addPositional(CommandSpecs.directory("the data directory of the node"));
-        spec.addOption(CommandSpecs.flag("--json", "for programs; one object per line, for each entry or group"));
+        spec.addOption(CommandSpecs.flag("--json", "print JSON: one object per line, for each entry or group"));
         return spec;
     }
 

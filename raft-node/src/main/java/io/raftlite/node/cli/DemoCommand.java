@@ -29,8 +29,9 @@ final class DemoCommand {
 
     static CommandSpec spec() {
         CommandSpec spec = CommandSpecs.command(
-                "Starts three nodes on three ports in a row, and a page to watch and break them on the"
-                        + " next port. The commands do the same from another terminal.");
+                "demo",
+                "Starts three nodes, and a page on which you can watch and break them.",
+                "They take four ports in a row. The commands below break the nodes from another terminal.");
         spec.addOption(port());
         spec.addOption(
                 CommandSpecs.option("--data", Path.class, "DIR", "where the nodes keep their data [./data/demo]"));
@@ -48,6 +49,7 @@ final class DemoCommand {
     private static CommandSpec spec(DemoAction action) {
         // Picocli treats a description as a format string, so % must be escaped.
         CommandSpec spec = CommandSpecs.command(
+                "demo " + action.example(),
                 "In a running demo, " + action.description().replace("%", "%%") + ".");
         spec.addOption(port());
         spec.addPositional(PositionalParamSpec.builder()

@@ -1,5 +1,6 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.client.cli.HelpPage;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.engine.InliningLimits;
 import java.io.IOException;
@@ -32,10 +33,16 @@ public final class NodeProgram {
         SUBCOMMANDS.put("bench-disk", BenchDiskCommand::spec);
         SUBCOMMANDS.put("token", TokenCommand::spec);
         SUBCOMMANDS.put("certs", CertsCommand::spec);
-        SUBCOMMANDS.put("help", () -> CommandSpec.forAnnotatedObject(new CommandLine.HelpCommand()));
+        SUBCOMMANDS.put("help", NodeProgram::helpSpec);
     }
 
     private NodeProgram() {}
+
+    private static CommandSpec helpSpec() {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(new CommandLine.HelpCommand());
+        spec.usageMessage().description("Shows the help of a command.").footer("raft-node help demo");
+        return spec;
+    }
 
     /** Runs the program; ends the process with 0, 1 (could not start, or halted), 2 (usage) or 70 (a bug). */
     public static void main(String[] arguments) {
@@ -102,7 +109,7 @@ public final class NodeProgram {
      * Returns the command line with the subcommands that the arguments may name. Building all of them would delay the
      * start of a node by half a second on a small machine.
      */
-    private static CommandLine commandLine(List<String> arguments) {
+    static CommandLine commandLine(List<String> arguments) {
         CommandLine command = new CommandLine(NodeCommand.spec());
         boolean isForAll = arguments.stream().anyMatch(word -> HELP.contains(word) || word.startsWith("@"));
         SUBCOMMANDS.forEach((name, spec) -> {
@@ -110,6 +117,9 @@ public final class NodeProgram {
                 command.addSubcommand(name, spec.get());
             }
         });
+        if (isForAll) {
+            HelpPage.install(command, NodeCommand::heading);
+        }
         // The value of an option may equal a subcommand, as in --data data.
         return command.setAllowSubcommandsAsOptionParameters(true);
     }

@@ -18,6 +18,7 @@ final class ReinstateCommand {
 
     static CommandSpec spec() {
         CommandSpec spec = CommandSpecs.command(
+                "reinstate --data data/B",
                 "Lets the members that a mistaken recovery has left behind serve again.",
                 "Stop the recovered nodes first, or two clusters take writes. What the recovered groups have taken is not carried over.",
                 "Keep their directories, which may have the only current copies of other groups: see docs/reference/recovery.md.",

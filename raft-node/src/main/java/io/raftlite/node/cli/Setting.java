@@ -8,81 +8,200 @@ import java.util.Optional;
 
 /** The settings of a node: a flag, an environment variable, or a line in the configuration file. */
 public enum Setting {
-    ID("id", "", "the name of this node; required"),
-    PORT("port", "5000", "the port to listen on"),
-    PEERS("peers", "", "the other nodes, comma-separated: http://HOST:PORT, or ID=http://HOST:PORT"),
-    ADVERTISE("advertise", "", "the address at which the others reach this node [http://localhost:PORT]"),
-    BIND("bind", "", "the interface to listen on [127.0.0.1 if every peer is on this machine, else 0.0.0.0]"),
-    DATA("data", "", "the data directory [./data/ID]"),
-    IN_MEMORY("in-memory", "false", "keep all data in memory: a node that stops loses it"),
+    ID(Topic.NODE, "id", "NAME", "", "the name of this node; required"),
+    PORT(Topic.NODE, "port", "PORT", "5000", "the port to listen on"),
+    PEERS(
+            Topic.NODE,
+            "peers",
+            "URL,...",
+            "",
+            "the other nodes, comma-separated: http://HOST:PORT, or ID=http://HOST:PORT"),
+    ADVERTISE(
+            Topic.NODE,
+            "advertise",
+            "URL",
+            "",
+            "the address at which the others reach this node [http://localhost:PORT]"),
+    BIND(
+            Topic.NODE,
+            "bind",
+            "ADDRESS",
+            "",
+            "the interface to listen on [127.0.0.1 if every peer is on this machine, else 0.0.0.0]"),
+    DATA(Topic.NODE, "data", "DIR", "", "the data directory [./data/ID]"),
+    IN_MEMORY(Topic.NODE, "in-memory", "", "false", "keep all data in memory: a node that stops loses it"),
     GROUPS(
+            Topic.NODE,
             "groups",
+            "",
             "false",
             "host any number of stores, which 'raft-client groups create' makes; the same at every node"),
-    CLUSTER("cluster", "raft", "the name of the cluster; the same at every node"),
+    CLUSTER(Topic.NODE, "cluster", "NAME", "raft", "the name of the cluster; the same at every node"),
     BOOTSTRAP(
+            Topic.FIRST_START,
             "bootstrap",
+            "WHO",
             "majority",
             "which founding nodes must be up and empty to start a new cluster: a majority, or all, which is safer"),
     FIRST_INDEX(
+            Topic.FIRST_START,
             "first-index",
+            "N",
             "1",
             "the first index and term of a new cluster, so that its fencing tokens exceed older ones; the same at every"
                     + " founding node"),
     RESTORE(
+            Topic.FIRST_START,
             "restore",
+            "FILE",
             "",
             "a backup with which a new cluster starts; the same file at every founding node, and unused once it has data"),
-    HEARTBEAT("heartbeat", "100ms", "how often a leader sends heartbeats"),
-    ELECTION_TIMEOUT("election-timeout", "500ms", "the minimum time without a leader before an election"),
-    JOIN("join", "", "to add this node to a running cluster: the address of any of its nodes; replaces --peers"),
-    STANDBY("standby", "false", "with --join: keep a copy of all data, also of later groups, but never vote"),
-    ZONE("zone", "", "the rack or data center of this node, such as eu-1a; groups are spread over the zones"),
-    SNAPSHOT_BYTES("snapshot-bytes", "64MB", "how much log is written between two snapshots"),
+    HEARTBEAT(Topic.REPLICATION, "heartbeat", "DURATION", "100ms", "how often a leader sends heartbeats"),
+    ELECTION_TIMEOUT(
+            Topic.REPLICATION,
+            "election-timeout",
+            "DURATION",
+            "500ms",
+            "the minimum time without a leader before an election"),
+    JOIN(
+            Topic.FIRST_START,
+            "join",
+            "URL",
+            "",
+            "to add this node to a running cluster: the address of any of its nodes; replaces --peers"),
+    STANDBY(
+            Topic.FIRST_START,
+            "standby",
+            "",
+            "false",
+            "with --join: keep a copy of all data, also of later groups, but never vote"),
+    ZONE(
+            Topic.REPLICATION,
+            "zone",
+            "NAME",
+            "",
+            "the rack or data center of this node, such as eu-1a; groups are spread over the zones"),
+    SNAPSHOT_BYTES(
+            Topic.REPLICATION, "snapshot-bytes", "SIZE", "64MB", "how much log is written between two snapshots"),
     SNAPSHOT_RATE(
-            "snapshot-rate", "64MB", "the limit per second for writing snapshots, and for sending them to other nodes"),
-    LEASE_READS("lease-reads", "false", "support reads with consistency=lease; the same at every node"),
+            Topic.REPLICATION,
+            "snapshot-rate",
+            "SIZE",
+            "64MB",
+            "the limit per second for writing snapshots, and for sending them to other nodes"),
+    LEASE_READS(
+            Topic.REPLICATION,
+            "lease-reads",
+            "",
+            "false",
+            "support reads with consistency=lease; the same at every node"),
     PRIORITY(
+            Topic.REPLICATION,
             "priority",
+            "N",
             "100",
             "0 to 100: nodes with a lower one wait longer before an election; one with 0 leads only if it must"),
-    WIRE("wire", "stream", "how to send messages to the others: stream for binary frames, json for readable ones"),
-    HOSTS("hosts", "", "further host names that clients use: raft.example.com, or *.example.com for all below"),
-    DRAIN("drain", "0s", "how long to serve after SIGTERM, until load balancers have noticed that /readyz says no"),
+    WIRE(
+            Topic.REPLICATION,
+            "wire",
+            "FORMAT",
+            "stream",
+            "how to send messages to the others: stream for binary frames, json for readable ones"),
+    HOSTS(
+            Topic.NETWORK,
+            "hosts",
+            "HOST,...",
+            "",
+            "further host names that clients use: raft.example.com, or *.example.com for all below"),
+    DRAIN(
+            Topic.NETWORK,
+            "drain",
+            "DURATION",
+            "0s",
+            "how long to serve after SIGTERM, until load balancers have noticed that /readyz fails"),
     TLS_CERT(
+            Topic.SECURITY,
             "tls-cert",
+            "FILE",
             "",
             "the certificate of this node, which encrypts everything: PEM, naming the host of its address"),
-    TLS_KEY("tls-key", "", "the private key of that certificate"),
-    TLS_CA("tls-ca", "", "the certificates of those who sign for nodes and clients"),
-    TLS_KEY_PASSWORD_FILE("tls-key-password-file", "", "a file with the password of the key, if it is encrypted"),
-    TLS_CLIENTS("tls-clients", "optional", "whether clients need a certificate too: optional or required"),
-    TLS_MEMBERS(
-            "tls-members",
+    TLS_KEY(Topic.SECURITY, "tls-key", "FILE", "", "the private key of that certificate"),
+    TLS_CA(Topic.SECURITY, "tls-ca", "FILE", "", "the certificates of the CAs that sign for nodes and clients"),
+    TLS_KEY_PASSWORD_FILE(
+            Topic.SECURITY,
+            "tls-key-password-file",
+            "FILE",
             "",
-            "names in the certificates of members, comma-separated, such as *.raft.example.com [any server's]"),
-    TLS_TRANSITION("tls-transition", "false", "serve plain requests too, while a cluster changes to TLS or back"),
-    TOKENS("tokens", "", "the file of the tokens that clients need; 'raft-node token' prints its lines"),
-    BACKUPS("backups", "", "a directory in which this node makes backups by itself"),
-    BACKUP_EVERY("backup-every", "1d", "how often it makes one"),
-    BACKUP_KEEP("backup-keep", "7", "how many of them it keeps"),
+            "a file with the password of the key, if it is encrypted"),
+    TLS_CLIENTS(
+            Topic.SECURITY,
+            "tls-clients",
+            "MODE",
+            "optional",
+            "whether clients need a certificate too: optional or required"),
+    TLS_MEMBERS(
+            Topic.SECURITY,
+            "tls-members",
+            "NAME,...",
+            "",
+            "names in the certificates of members, comma-separated, such as *.raft.example.com [any server's certificate]"),
+    TLS_TRANSITION(
+            Topic.SECURITY,
+            "tls-transition",
+            "",
+            "false",
+            "serve plain requests too, while a cluster changes to TLS or back"),
+    TOKENS(
+            Topic.SECURITY,
+            "tokens",
+            "FILE",
+            "",
+            "the file of the tokens that clients need; 'raft-node token' prints its lines"),
+    BACKUPS(Topic.BACKUPS, "backups", "DIR", "", "a directory in which this node makes backups by itself"),
+    BACKUP_EVERY(Topic.BACKUPS, "backup-every", "DURATION", "1d", "how often it makes a backup"),
+    BACKUP_KEEP(Topic.BACKUPS, "backup-keep", "N", "7", "how many backups it keeps"),
     CHECK_DATA(
+            Topic.BACKUPS,
             "check-data",
+            "DURATION",
             "0s",
-            "how often this node compares its data with the others', such as 1d; it halts if it differs"),
-    LOG_LEVEL("log-level", "info", "error, warn, info, debug or trace"),
-    LOG_FORMAT("log-format", "text", "text, or json for one object per line"),
-    HIDE_COMMANDS("hide-commands", "false", "log the size of commands, not their text [true with --tokens]"),
-    LOG_WRITES("log-writes", "false", "log which client changes which keys, without the values");
+            "how often this node compares its data with the others', such as 1d, or 0s for never; it halts if its data differs"),
+    LOG_LEVEL(Topic.LOG, "log-level", "LEVEL", "info", "error, warn, info, debug or trace"),
+    LOG_FORMAT(Topic.LOG, "log-format", "FORMAT", "text", "text, or json for one object per line"),
+    HIDE_COMMANDS(
+            Topic.LOG, "hide-commands", "", "false", "log the size of commands, not their text [true with --tokens]"),
+    LOG_WRITES(Topic.LOG, "log-writes", "", "false", "log which client changes which keys, without the values");
 
     /** The largest edit distance that counts as a typo. A new setting must differ more from all others. */
     static final int MAX_TYPO_DISTANCE = 2;
 
+    /** The headings of the help. */
+    enum Topic {
+        NODE("The node and its cluster"),
+        FIRST_START("The first start"),
+        REPLICATION("Elections and replication"),
+        NETWORK("Behind a load balancer"),
+        SECURITY("TLS and tokens"),
+        BACKUPS("Backups and checks"),
+        LOG("Logging");
+
+        final String heading;
+
+        Topic(String heading) {
+            this.heading = heading;
+        }
+    }
+
+    private final Topic topic;
     private final String key;
+    private final String label;
     private final String defaultValue;
     private final String description;
 
-    Setting(String key, String defaultValue, String description) {
+    /** @param label what the help calls the value; empty for a switch */
+    Setting(Topic topic, String key, String label, String defaultValue, String description) {
+        this.topic = topic;
+        this.label = label;
         this.key = key;
         this.defaultValue = defaultValue;
         this.description = description;
@@ -91,6 +210,14 @@ public enum Setting {
     /** Returns the name of this setting in a configuration file. */
     String key() {
         return key;
+    }
+
+    Topic topic() {
+        return topic;
+    }
+
+    String label() {
+        return label;
     }
 
     String flag() {

@@ -67,6 +67,12 @@ public enum DemoAction {
         return (valueName.toUpperCase(Locale.ROOT) + " " + target.usage).strip();
     }
 
+    /** Returns the name and the arguments of a call that the help shows. */
+    public String example() {
+        String nodes = target == Target.NONE ? "" : target == Target.LINK ? " A B" : " B";
+        return word + (hasValue() ? " " + maxValue / 2 : "") + nodes;
+    }
+
     /** Returns the whole command, as it is typed. */
     public String usage() {
         return "usage: raft-node demo " + word + " " + parameters();
