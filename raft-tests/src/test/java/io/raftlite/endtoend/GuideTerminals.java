@@ -76,7 +76,11 @@ final class GuideTerminals implements AutoCloseable {
         type(page("guide/start.md").section("Three nodes").blocks("sh").get(0));
     }
 
-    private Readme page(String name) throws IOException {
+    RunningProcess node(String id) {
+        return nodes.get(id);
+    }
+
+    Readme page(String name) throws IOException {
         return Readme.read("raft-node/docs/" + name).onPorts(ports);
     }
 
