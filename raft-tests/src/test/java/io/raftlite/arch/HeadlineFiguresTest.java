@@ -19,7 +19,7 @@ class HeadlineFiguresTest {
                 rows(PAGE).stream().map(HeadlineFiguresTest::figures).toList();
 
         assertThat(rows("README.md"))
-                .filteredOn(row -> row.contains(PAGE))
+                .filteredOn(row -> row.matches(".*\\d\\W*\\|"))
                 .isNotEmpty()
                 .allSatisfy(row -> assertThat(figures(row)).isIn(measured));
     }

@@ -8,12 +8,23 @@ import java.util.function.Function;
 final class Counters {
 
     static final List<String> IDS = List.of("A", "B", "C");
+    static final String SOURCE = "Counter.java";
 
     private Counters() {}
 
     /** @param program starts the member of an id */
     static RealCluster cluster(Path directory, List<Integer> ports, Function<String, RunningProcess> program) {
         return new RealCluster(directory, ports.subList(0, IDS.size())).running((cluster, id) -> program.apply(id));
+    }
+
+    /** Returns the README's command for member A, changed to start the member of this id. */
+    static Readme.Line command(Readme readme, String id) {
+        Readme.Line shown = readme.shellLines().stream()
+                .filter(line -> line.starts(SOURCE))
+                .findFirst()
+                .orElseThrow();
+        return new Readme.Line(
+                shown.words().stream().map(word -> word.equals("A") ? id : word).toList(), shown.prints());
     }
 
     /** Starts all members, kills the leader with SIGKILL, restarts it, and waits until it continues counting. */

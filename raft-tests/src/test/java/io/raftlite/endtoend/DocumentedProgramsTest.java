@@ -16,9 +16,10 @@ class DocumentedProgramsTest {
     Path directory;
 
     @Test
-    void the_members_on_the_core_alone_print_what_the_readme_says() throws Exception {
-        List<Readme.Program> shown =
-                Readme.read().section("Three members on the core alone").programs();
+    void the_members_on_the_core_alone_print_what_the_guide_says() throws Exception {
+        List<Readme.Program> shown = Readme.read("raft-node/docs/guide/core.md")
+                .section("Three members in memory")
+                .programs();
         JavaPrograms programs =
                 JavaPrograms.compile(shown.stream().map(Readme.Program::source).toList(), directory);
 

@@ -60,13 +60,14 @@ class InstallationTest {
                 .flatMap(page -> page.mavenCommands().stream())
                 .filter(command -> command.contains("-Dmaven.test.skip"))
                 // The same command with install runs all of its phases.
-                .filter(command -> !command.equals("mvn -Dmaven.test.skip package"))
+                .filter(command -> !command.matches("mvn (-q )?-Dmaven.test.skip package"))
                 .distinct()
                 .toList();
         assertThat(commands).contains("mvn -Dmaven.test.skip install");
 
         for (String command : commands) {
-            maven.run(PrivateMaven.cloneInto(home), inCompanyDirectory(command));
+            assertThat(maven.run(PrivateMaven.cloneInto(home), inCompanyDirectory(command)))
+                    .doesNotContain("WARNING");
         }
     }
 
@@ -92,7 +93,7 @@ class InstallationTest {
         write("pom.xml", pom().replace("</project>", inCompanyDirectory(repositories) + "</project>"));
         write(
                 "src/main/java/Counter.java",
-                Readme.read().section("Your own state machine").blocks("java").get(0));
+                Readme.read().section("As a library").blocks("java").get(0));
         PrivateMaven other = new PrivateMaven(project.resolve("repository"));
 
         other.run(project, "mvn -B package");
@@ -104,16 +105,11 @@ class InstallationTest {
     void a_project_with_only_the_core_passes_a_test() throws Exception {
         String nodeAndLogback = "(?s)<dependency>\\s*<groupId>io.raftlite</groupId>\\s*<artifactId>raft-node<"
                 + ".*?logback-classic.*?</dependency>";
-        String pom =
-                pom().replaceFirst(nodeAndLogback, Readme.read().blocks("xml").get(0));
+        Readme guide = Readme.read("raft-node/docs/guide/core.md").section("Three members in memory");
+        String pom = pom().replaceFirst(nodeAndLogback, guide.blocks("xml").get(0));
         assertThat(pom).contains("raft-core").doesNotContain("raft-node");
         Files.writeString(project.resolve("pom.xml"), pom);
-        JavaPrograms.save(
-                Readme.read()
-                        .section("Three members on the core alone")
-                        .blocks("java")
-                        .get(0),
-                project.resolve("src/main/java"));
+        JavaPrograms.save(guide.blocks("java").get(0), project.resolve("src/main/java"));
         JavaPrograms.save(CORE_TEST, project.resolve("src/test/java"));
 
         assertThat(maven.run(project, "mvn -B verify")).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
@@ -129,10 +125,11 @@ class InstallationTest {
             JavaPrograms.save(source, project.resolve(source.contains("@Test") ? "src/test/java" : "src/main/java"));
         }
         List<Integer> ports = FreePorts.find(3);
-        Readme counter = Readme.read().onPorts(ports).section("Your own state machine");
+        Readme counter = Readme.read().onPorts(ports).section("As a library");
         JavaPrograms.save(counter.blocks("java").get(0), project.resolve("src/main/java"));
+        JavaPrograms.save(counter.blocks("java").get(1), project.resolve("src/test/java"));
 
-        assertThat(maven.run(project, "mvn -B verify")).contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");
+        assertThat(maven.run(project, "mvn -B verify")).contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0");
 
         String command = Readme.read(APPLICATION).mavenCommands().stream()
                 .filter(each -> each.contains("exec:java"))

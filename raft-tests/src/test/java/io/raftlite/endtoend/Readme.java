@@ -18,7 +18,7 @@ final class Readme {
     private static final Pattern PLAIN_CLIENT_CALL =
             Pattern.compile("raft-client( +([\\w.,:/=-]+|'[^'\\n#]*'|\"[^\"$`\\\\\\n#]*\"))+( +# .*)?\\n?");
     private static final Pattern CLASS = Pattern.compile("public class (\\w+)");
-    private static final Pattern MAVEN = Pattern.compile("(?<=^|`)mvn [^`#\\n]+", Pattern.MULTILINE);
+    private static final Pattern MAVEN = Pattern.compile("(?<=^|`)mvn [^`#&\\n]+", Pattern.MULTILINE);
     private static final String PRINTS = " prints ";
     private static final int FIRST_PORT = 5000;
     private static final Pattern PORT = Pattern.compile("\\b500\\d\\b");

@@ -1,12 +1,12 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ports.FreePorts;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.raftlite.sim.SimulationException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,12 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs the commands of the README, with other ports. */
 @Tag("jvm")
 class ReadmeTest {
     private static final int NODES = 3;
-    private static final String COUNTER = "Counter.java";
 
     @TempDir
     Path directory;
@@ -44,7 +44,7 @@ class ReadmeTest {
             command.add(isJar ? Jars.root().resolve(word.replace("../", "")).toString() : word);
         }
         assertThat(command.remove(0)).isEqualTo("java");
-        boolean isNode = line.starts("raft-node.jar") || line.starts(COUNTER);
+        boolean isNode = line.starts("raft-node.jar") || line.starts(Counters.SOURCE);
         command.addAll(0, isNode ? Jars.nodeJava(Jars.nodeJar()) : Jars.quickJava());
         if (line.starts("raft-client.jar")) {
             command.addAll(1, ClassDataArchive.options(Jars.clientJar()));
@@ -65,27 +65,47 @@ class ReadmeTest {
 
     @Test
     void the_three_terminals_do_what_the_readme_says() throws Exception {
+        Readme terminals = readme.section("Three terminals");
+        List<Readme.Line> lines = terminals.shellLines();
+        // The time, the node, its role and the numbers differ from run to run.
+        String commit = terminals
+                .blocks("text")
+                .get(0)
+                .strip()
+                .replaceFirst(" B ", " [ABC] ")
+                .replace("LEADER [COMMIT]", "[A-Z]+ \\[COMMIT]")
+                .replaceAll("\\d+", "\\\\d+");
         List<RunningProcess> nodes = new ArrayList<>();
         try {
-            for (Readme.Line line : readme.shellLines()) {
-                if (line.words().contains("--id")) {
-                    nodes.add(start(line));
-                    if (nodes.size() == NODES) {
-                        awaitLeader();
-                    }
-                } else if (line.starts("raft-client.jar")) {
-                    RunningProcess client = start(line);
-                    assertSucceeds(client, line.toString());
-                    line.prints().ifPresent(text -> assertThat(client.text()).isEqualTo(text));
-                } else if (line.starts("curl")) {
-                    assertThat(curl(line).statusCode()).as("%s", line).isEqualTo(200);
-                }
+            lines.subList(0, NODES).forEach(line -> nodes.add(start(line)));
+            awaitLeader();
+
+            assertPrintsWhatItSays(lines.get(NODES));
+            for (RunningProcess node : nodes) {
+                node.awaitLine(commit, line -> line.matches(commit));
             }
-            assertThat(nodes).hasSize(NODES);
-            assertThatTheClientInJavaPrintsWhatItSays();
+
+            RunningProcess leader = nodes.stream()
+                    .filter(node ->
+                            node.lines().stream().anyMatch(line -> line.matches(commit) && line.contains("LEADER")))
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(leader.text()).containsPattern("became leader .*votes from \\[[ABC], [ABC]");
+            leader.kill();
+            assertPrintsWhatItSays(lines.get(NODES + 1));
+
+            RunningProcess restarted = start(lines.get(nodes.indexOf(leader)));
+            nodes.add(restarted);
+            restarted.awaitLine("its new leader", line -> line.matches(".* follows [ABC]"));
         } finally {
             nodes.forEach(RunningProcess::close);
         }
+    }
+
+    private void assertPrintsWhatItSays(Readme.Line line) throws InterruptedException {
+        RunningProcess client = start(line);
+        assertSucceeds(client, line.toString());
+        assertThat(client.text()).isEqualTo(line.prints().orElseThrow());
     }
 
     /** Waits for a leader, which a reader has by the time a fourth terminal is open. */
@@ -95,33 +115,30 @@ class ReadmeTest {
         assertSucceeds(start(health), "a leader");
     }
 
-    private static HttpResponse<String> curl(Readme.Line line) throws Exception {
-        List<String> words = line.words();
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(words.get(words.size() - 1))).timeout(Duration.ofSeconds(20));
-        int data = words.indexOf("-d");
-        if (data > 0) {
-            request.header("Content-Type", "application/x-www-form-urlencoded");
-            request.POST(HttpRequest.BodyPublishers.ofString(words.get(data + 1)));
-        }
-        return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+    @Test
+    void the_test_of_the_counter_passes_and_finds_the_bug_that_the_readme_names() throws Exception {
+        List<String> sources = readme.blocks("java");
+        String deleted = "value = state;";
+        assertThat(readme.text()).contains("Delete `" + deleted + "`");
+
+        runCounterTest(sources, "right");
+
+        List<String> broken =
+                sources.stream().map(source -> source.replace(deleted, "")).toList();
+        assertThatThrownBy(() -> runCounterTest(broken, "broken"))
+                .isInstanceOf(SimulationException.class)
+                .hasMessageContaining("seed");
     }
 
-    private void assertThatTheClientInJavaPrintsWhatItSays() throws Exception {
-        String lines = readme.blocks("java").stream()
-                .filter(block -> block.startsWith("try (RaftClient"))
-                .findFirst()
-                .orElseThrow();
-        Path program = Files.writeString(
-                directory.resolve("Visit.java"),
-                "import io.raftlite.client.*; import java.net.URI; import java.util.List;\n"
-                        + "class Visit { public static void main(String[] args) {\n" + lines + "} }");
-
-        RunningProcess visit = RunningProcess.start(
-                directory, Jars.quickJava("-cp", Jars.clientJar().toString(), program.toString()));
-
-        assertSucceeds(visit, lines);
-        assertThat(lines).contains("// prints " + visit.text());
+    private void runCounterTest(List<String> sources, String name) throws Exception {
+        Path classes = directory.resolve(name);
+        JavaPrograms.compile(sources, classes);
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+            Class<?> test = loader.loadClass("CounterTest");
+            ReflectionSupport.invokeMethod(
+                    test.getDeclaredMethod("all_members_count_alike"), ReflectionSupport.newInstance(test));
+        }
     }
 
     @Test
@@ -130,17 +147,11 @@ class ReadmeTest {
                 .filter(block -> block.contains("class Counter "))
                 .findFirst()
                 .orElseThrow();
-        Files.writeString(directory.resolve(COUNTER), counter);
-        List<Readme.Line> lines = readme.shellLines().stream()
-                .filter(line -> line.starts(COUNTER))
-                .toList();
-        assertThat(lines)
-                .extracting(line -> line.words().get(line.words().size() - 1))
-                .isEqualTo(Counters.IDS);
+        Files.writeString(directory.resolve(Counters.SOURCE), counter);
 
         List<RunningProcess> started = new ArrayList<>();
         try (RealCluster members = Counters.cluster(directory, ports, id -> {
-            started.add(start(lines.get(Counters.IDS.indexOf(id))));
+            started.add(start(Counters.command(readme, id)));
             return started.get(started.size() - 1);
         })) {
             Counters.countThroughTheKillOfTheirLeader(members);
@@ -164,7 +175,7 @@ class ReadmeTest {
                     .contains(Jars.clientJar().toRealPath().toString())
                     .contains(directory.resolve("data").resolve("demo").toString());
             assertThat(process.terminate()).isZero();
-            assertThat(process.text()).doesNotContain("[HEARTBEAT]", "became leader");
+            assertThat(process.text()).doesNotContain("[HEARTBEAT]", "became leader", "recover", "firewall");
         }
     }
 }

@@ -53,7 +53,6 @@ class WineTest {
     @Test
     void the_three_terminals_keep_their_data_through_kills() throws Exception {
         List<Readme.Line> lines = readme.section("Three terminals").shellLines();
-        List<Readme.Line> broken = readme.section("Break it").shellLines();
         List<RunningProcess> nodes = new ArrayList<>();
         lines.subList(0, NODES).forEach(line -> nodes.add(java(line.words())));
         client("health", "--wait", "--all");
@@ -62,13 +61,14 @@ class WineTest {
                 run(line);
             }
         }
-        run(readme.section("Locks, elections, watches").shellLines().get(0));
+        assertThat(client("lock", "jobs/nightly", "--", "echo", "backing", "up"))
+                .isEqualTo("backing up");
 
         try (RaftClient client = connect()) {
             client.admin().transfer("A");
         }
         nodes.get(0).kill();
-        run(broken.get(0));
+        client("SET y=200");
         nodes.set(0, java(lines.get(0).words()));
         client("health", "--wait", "--all");
 
@@ -76,7 +76,7 @@ class WineTest {
             node.kill();
         }
         lines.subList(0, NODES).forEach(line -> java(line.words()));
-        run(broken.get(1));
+        assertThat(client("get", "y")).isEqualTo("200");
     }
 
     @Test
@@ -95,13 +95,11 @@ class WineTest {
 
     @Test
     void the_embedded_counter_continues_when_its_leader_is_killed() throws Exception {
-        Readme own = readme.section("Your own state machine");
+        Readme own = readme.section("As a library");
         Files.writeString(directory.resolve("Counter.java"), own.blocks("java").get(0));
 
         try (RealCluster members = Counters.cluster(
-                directory,
-                ports,
-                id -> java(own.shellLines().get(Counters.IDS.indexOf(id)).words()))) {
+                directory, ports, id -> java(Counters.command(own, id).words()))) {
             Counters.countThroughTheKillOfTheirLeader(members);
         }
     }
