@@ -30,9 +30,4 @@ final class RecurringLogThrottle {
         suppressed = 0;
         return events;
     }
-
-    /** Returns whether the latest line is not the first of its series, so the cause has lasted for some seconds. */
-    boolean hasLasted() {
-        return pauseNanos > PAUSE_NANOS;
-    }
 }

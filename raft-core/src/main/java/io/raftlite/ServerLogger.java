@@ -114,25 +114,10 @@ final class ServerLogger {
         }
     }
 
-    /** Like {@link #recurring}, for trouble that often passes by itself. Once it has lasted, it is a warning with this advice. */
-    void recurringTrouble(Tag tag, NodeId peer, String advice, String event, Object... arguments) {
-        String text = recurring(peer, event);
-        if (text.isEmpty()) {
-            return;
-        }
-        if (throttle(peer, event).hasLasted()) {
-            warn(tag, text + "; " + advice, arguments);
-        } else {
-            info(tag, text, arguments);
-        }
-    }
-
-    private RecurringLogThrottle throttle(NodeId peer, String event) {
-        return throttles.computeIfAbsent(peer + event, first -> new RecurringLogThrottle());
-    }
-
     private String recurring(NodeId peer, String event) {
-        long count = throttle(peer, event).count(server.term(), server.now());
+        long count = throttles
+                .computeIfAbsent(peer + event, first -> new RecurringLogThrottle())
+                .count(server.term(), server.now());
         return count == 0 ? "" : count == 1 ? event : event + " (" + count + " times since the last such line)";
     }
 

@@ -3,7 +3,6 @@ package io.raftlite;
 import static io.raftlite.TestServer.B;
 import static io.raftlite.TestServer.C;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -79,26 +78,43 @@ class ServerLoggerTest {
     @Test
     void a_follower_blames_a_firewall_only_when_its_leader_has_stayed_unreachable() {
         TestServer server = TestServer.of(3, 1, NodeId.NONE, 1);
-        for (int i = 0; i < 60; i++) {
-            server.receive(new Heartbeat(server.from(B), 1, 0, 0));
-            server.raft.unreachable(B);
-            server.advance(Duration.ofMillis(100));
+        for (int blip = 0; blip < 5; blip++) {
+            follow(server, 4, () -> server.raft.unreachable(B));
+            follow(server, 3, () -> {});
         }
+        assertThat(lines())
+                .anyMatch(line -> line.contains("cannot connect"))
+                .noneMatch(line -> line.contains("firewall"));
+
+        follow(server, 6, () -> server.raft.unreachable(B));
 
         assertThat(events.list)
-                .filteredOn(event -> event.getMessage().contains("cannot connect to leader"))
-                .extracting(ILoggingEvent::getLevel, event -> event.getMessage().contains("firewall"))
-                .containsExactly(tuple(Level.INFO, false), tuple(Level.WARN, true));
+                .filteredOn(event -> event.getMessage().contains("firewall"))
+                .extracting(ILoggingEvent::getLevel)
+                .containsExactly(Level.WARN);
+    }
+
+    /** Lets some election timeouts pass, with a heartbeat of B and an event after each half. */
+    private static void follow(TestServer server, int timeouts, Runnable event) {
+        for (int half = 0; half < 2 * timeouts; half++) {
+            server.receive(new Heartbeat(server.from(B), 1, 0, 0));
+            event.run();
+            server.advance(server.config.electionTimeout().dividedBy(2));
+        }
     }
 
     @Test
     void members_appear_with_their_display_names() {
         TestServer server = TestServer.of(3, 1, NodeId.NONE, 1);
-        server.raft.nameMembersWith(text -> text.replace("B", "berlin"));
+        server.raft.nameMembersWith(text -> text.replace("B", "berlin").replace("C", "cairo"));
 
         server.receive(new Heartbeat(server.from(B), 1, 0, 0));
+        server.receive(new Heartbeat(server.from(C), 1, 0, 0));
 
-        assertThat(lines()).anyMatch(line -> line.endsWith("follows berlin"));
+        assertThat(events.list)
+                .extracting(event -> event.getLevel() + " " + event.getFormattedMessage())
+                .anyMatch(line -> line.matches("INFO .* follows berlin"))
+                .anyMatch(line -> line.matches("WARN .* ignores cairo.*"));
     }
 
     private List<String> lines() {

@@ -45,7 +45,7 @@ class BootstrapAdviceTest {
         cluster.run(Duration.ofSeconds(4));
         assertThat(lines.list).isEmpty();
 
-        cluster.run(Duration.ofSeconds(20));
+        cluster.run(Duration.ofSeconds(8));
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .anyMatch(line -> line.contains("reason=founder-missing"));
