@@ -91,12 +91,15 @@ class ReadmeTest {
                     .findFirst()
                     .orElseThrow();
             assertThat(leader.text()).containsPattern("became leader .*votes from \\[[ABC], [ABC]");
+            assertThat(leader.text())
+                    .containsPattern("\\[COMMIT].*voters=\\[.*\\b[ABC]\\b")
+                    .doesNotContain("[ADMIN]");
             leader.kill();
             assertPrintsWhatItSays(lines.get(NODES + 1));
 
             RunningProcess restarted = start(lines.get(nodes.indexOf(leader)));
             nodes.add(restarted);
-            restarted.awaitLine("its new leader", line -> line.matches(".* follows [ABC]"));
+            restarted.awaitLine("its new leader", line -> line.matches(".* first of term \\d+ from [ABC]"));
         } finally {
             nodes.forEach(RunningProcess::close);
         }

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.ApiRoute;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Methods;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,12 @@ public final class AdminLog {
         boolean isChange = response != null
                 && response.isSuccess()
                 && !exchange.getRequestMethod().equals(Methods.GET);
-        if (isChange || isNew(line)) {
+        // Each node that starts asks all others whether a recovery is planned.
+        boolean isRoutine = !isChange
+                && response != null
+                && response.isSuccess()
+                && exchange.getRequestPath().equals(ApiRoute.RECOVERY.path());
+        if (isChange || (!isRoutine && isNew(line))) {
             logger.info("{} [ADMIN] {}", node, line);
         }
     }
