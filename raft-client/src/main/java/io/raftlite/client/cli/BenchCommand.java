@@ -56,7 +56,7 @@ final class BenchCommand extends Subcommand {
     @Option(names = "--reads", paramLabel = "PERCENT", description = "percentage of reads [0]")
     private int reads;
 
-    @Option(names = "--rate", paramLabel = "N", description = "commands per second [the next one after each response]")
+    @Option(names = "--rate", paramLabel = "N", description = "commands per second [unlimited]")
     private int rate;
 
     @Option(names = "--csv", paramLabel = "FILE", description = "also write a line for each second to this file")

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "context",
         description = "Lists the clusters that you have saved, and marks the one in use.",
-        footer = {"raft-client context", "raft-client context save test -e http://host1:5000,http://host2:5000"})
+        footer = {"raft-client context", "raft-client context save local -e http://localhost:5000"})
 final class ContextCommand extends Subcommand {
 
     @Override
@@ -33,7 +33,8 @@ final class ContextCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Saves --endpoints, --group, and the files for TLS and tokens under a name, and uses it.",
             footer = "raft-client context save local -e http://localhost:5000")
-    int save(@Parameters(paramLabel = "NAME") String name) throws IOException {
+    int save(@Parameters(paramLabel = "NAME", description = "your name for the cluster") String name)
+            throws IOException {
         contexts().save(name, root().connectionVariables());
         return use(name);
     }
@@ -43,7 +44,8 @@ final class ContextCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Uses a context wherever neither --endpoints nor RAFT_ENDPOINTS says otherwise.",
             footer = "raft-client context use local")
-    int use(@Parameters(paramLabel = "NAME") String name) throws IOException {
+    int use(@Parameters(paramLabel = "NAME", description = "your name for the cluster") String name)
+            throws IOException {
         contexts().use(name);
         print("using " + name + ": " + describe(name));
         warnIfOverridden();
@@ -55,7 +57,8 @@ final class ContextCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Forgets a context.",
             footer = "raft-client context remove local")
-    int remove(@Parameters(paramLabel = "NAME") String name) throws IOException {
+    int remove(@Parameters(paramLabel = "NAME", description = "your name for the cluster") String name)
+            throws IOException {
         contexts().remove(name);
         return ExitCode.DONE;
     }

@@ -42,7 +42,7 @@ final class ElectCommand extends Subcommand {
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "after which time without contact another one leads [15s]")
+            description = "how long this process stays the leader after it has lost contact with the cluster [15s]")
     private Duration ttl = Duration.ofSeconds(15);
 
     @Override

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "export",
         description = {
             "Writes the keys with a prefix as JSON Lines, all from one moment.",
-            "It needs one of its options; for all keys: raft-client export --prefix \"\""
+            "Give at least one option. For all keys on standard output, give --prefix \"\"."
         },
         footer = "raft-client export --prefix config/ -f config.jsonl")
 final class ExportCommand extends Subcommand {

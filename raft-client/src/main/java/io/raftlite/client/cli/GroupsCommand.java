@@ -187,7 +187,7 @@ final class GroupsCommand extends Subcommand {
             description = "Creates a group; can be repeated.",
             footer = "raft-client groups create orders --replicas 3")
     int create(
-            @Parameters(paramLabel = "NAME") String name,
+            @Parameters(paramLabel = "NAME", description = "the name of the group") String name,
             @Option(
                             names = "--on",
                             paramLabel = "NODE",
@@ -239,9 +239,9 @@ final class GroupsCommand extends Subcommand {
             description = "Moves a group's replica from one node to another. The opposite move cancels it.",
             footer = "raft-client groups move orders C D")
     int move(
-            @Parameters(paramLabel = "NAME") String name,
-            @Parameters(paramLabel = "FROM") String from,
-            @Parameters(paramLabel = "TO") String to,
+            @Parameters(paramLabel = "NAME", description = "the name of the group") String name,
+            @Parameters(paramLabel = "FROM", description = "the node that gives up its copy") String from,
+            @Parameters(paramLabel = "TO", description = "the node that gets a copy") String to,
             @Mixin Wait wait) {
         requireName(name);
         CommandContext context = root().openWithoutGroup();
@@ -277,7 +277,8 @@ final class GroupsCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Deletes a group; asks first. The nodes keep its files for up to a day.",
             footer = "raft-client groups delete orders")
-    int delete(@Parameters(paramLabel = "NAME") String name, @Mixin Wait wait) throws IOException {
+    int delete(@Parameters(paramLabel = "NAME", description = "the name of the group") String name, @Mixin Wait wait)
+            throws IOException {
         requireName(name);
         confirm("Delete the group " + name + " with all its data?");
         CommandContext context = root().openWithoutGroup();
@@ -289,7 +290,9 @@ final class GroupsCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Deletes the leftover of a group at one node, unless that is a member; asks first.",
             footer = "raft-client groups prune orders C")
-    int prune(@Parameters(paramLabel = "NAME") String name, @Parameters(paramLabel = "NODE") String node)
+    int prune(
+            @Parameters(paramLabel = "NAME", description = "the name of the group") String name,
+            @Parameters(paramLabel = "NODE", description = "the node that has the leftover") String node)
             throws IOException {
         requireName(name);
         confirm("Delete the copy of " + name + " at " + node + "?");
@@ -307,7 +310,7 @@ final class GroupsCommand extends Subcommand {
             description =
                     "Removes the deleted copies of a group now, which the nodes otherwise keep for a day; asks first.",
             footer = "raft-client groups purge orders")
-    int purge(@Parameters(paramLabel = "NAME") String name) throws IOException {
+    int purge(@Parameters(paramLabel = "NAME", description = "the name of the group") String name) throws IOException {
         requireName(name);
         confirm("Remove the deleted copies of " + name + " from every node? That cannot be undone.");
         CommandContext context = root().openWithoutGroup();

@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
 /** {@code help}: prints the same as {@code --help}. */
 @Command(
         name = "help",
+        mixinStandardHelpOptions = true,
         description = "Shows the help of a command, such as: help members add.",
         footer = "raft-client help members add")
 final class HelpCommand implements Callable<Integer> {

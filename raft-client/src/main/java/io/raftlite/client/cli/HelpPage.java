@@ -38,6 +38,12 @@ public final class HelpPage {
         this.program = command.root().name();
     }
 
+    /** Returns whether an argument may ask for help. Both programs build all of their commands only then, because that takes time. */
+    public static boolean isAskedFor(String argument) {
+        return argument.startsWith("--help=")
+                || List.of("help", "--help", "-h", "-hV", "-Vh").contains(argument);
+    }
+
     /**
      * Gives this layout to a program, and to the commands that it has by now.
      *
@@ -116,14 +122,8 @@ public final class HelpPage {
                 add("Arguments", argument.paramLabel(), String.join(" ", argument.description()));
             }
         }
-        // Most readers look for a command, but the usual run of a program with a required option has none.
-        if (usage().contains(" --")) {
-            collectOptions(headings);
-            collectCommands(headings);
-        } else {
-            collectCommands(headings);
-            collectOptions(headings);
-        }
+        collectCommands(headings);
+        collectOptions(headings);
     }
 
     private void collectOptions(UnaryOperator<String> headings) {
@@ -132,7 +132,14 @@ public final class HelpPage {
                 .forEach(option -> add(
                         headings.apply(option.longestName()),
                         String.join(", ", option.names()) + value(option),
-                        String.join(" ", option.description())));
+                        description(option)));
+    }
+
+    private static String description(OptionSpec option) {
+        if (option.usageHelp() || option.versionHelp()) {
+            return option.usageHelp() ? "print this help, and exit" : "print the version, and exit";
+        }
+        return String.join(" ", option.description());
     }
 
     /** The list has the first sentence of each command. */

@@ -43,7 +43,7 @@ final class LockCommand extends Subcommand {
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "after which time without contact others get the lock [15s]")
+            description = "how long this process keeps the lock after it has lost contact with the cluster [15s]")
     private Duration ttl = Duration.ofSeconds(15);
 
     /** Reads a duration that may be zero. */

@@ -61,8 +61,9 @@ final class MembersCommand extends Subcommand {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Adds a member: a voter once it has caught up.",
-            footer = "raft-client members add D --url http://localhost:5003")
+            description =
+                    "Adds a member: a voter once it has caught up. A node that is started with --join does this by itself.",
+            footer = "raft-client members add D --url http://localhost:5004")
     int add(
             @Parameters(paramLabel = "ID|URL", description = "its id, which may be its address") String id,
             @Option(names = "--url", paramLabel = "URL", description = "its address, unless the id is the address")
@@ -107,7 +108,7 @@ final class MembersCommand extends Subcommand {
                     "Removes a member; on nodes with several groups, from each of them, after moving its groups to other nodes. Asks first.",
             footer = "raft-client members remove D")
     int remove(
-            @Parameters(paramLabel = "ID") String id,
+            @Parameters(paramLabel = "ID", description = "the member, as raft-client members lists it") String id,
             @Option(
                             names = "--wait",
                             paramLabel = "DURATION",
@@ -133,7 +134,10 @@ final class MembersCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Makes a learner a voter.",
             footer = "raft-client members promote D")
-    int promote(@Parameters(paramLabel = "ID") String id, @Mixin ChangeOptions options) throws IOException {
+    int promote(
+            @Parameters(paramLabel = "ID", description = "the member, as raft-client members lists it") String id,
+            @Mixin ChangeOptions options)
+            throws IOException {
         return execute("promote", id, options, admin -> admin.promote(id));
     }
 
@@ -142,7 +146,10 @@ final class MembersCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Makes a voter a learner.",
             footer = "raft-client members demote D")
-    int demote(@Parameters(paramLabel = "ID") String id, @Mixin ChangeOptions options) throws IOException {
+    int demote(
+            @Parameters(paramLabel = "ID", description = "the member, as raft-client members lists it") String id,
+            @Mixin ChangeOptions options)
+            throws IOException {
         return execute("demote", id, options, admin -> admin.demote(id));
     }
 
@@ -150,10 +157,10 @@ final class MembersCommand extends Subcommand {
             name = "move",
             mixinStandardHelpOptions = true,
             description = "Changes the address of a member.",
-            footer = "raft-client members move D http://localhost:5004")
+            footer = "raft-client members move D http://localhost:5005")
     int move(
-            @Parameters(paramLabel = "ID") String id,
-            @Parameters(paramLabel = "URL") String url,
+            @Parameters(paramLabel = "ID", description = "the member, as raft-client members lists it") String id,
+            @Parameters(paramLabel = "URL", description = "its new address") String url,
             @Mixin ChangeOptions options)
             throws IOException {
         URI address = address(url);
@@ -180,11 +187,11 @@ final class MembersCommand extends Subcommand {
             mixinStandardHelpOptions = true,
             description = "Adds a member, and gives it the vote of another; on nodes with several groups, in each of"
                     + " them. Asks first.",
-            footer = "raft-client members replace C D http://localhost:5003")
+            footer = "raft-client members replace C D http://localhost:5004")
     int replace(
-            @Parameters(paramLabel = "OLD") String old,
-            @Parameters(paramLabel = "NEW-ID") String id,
-            @Parameters(paramLabel = "NEW-URL") String url,
+            @Parameters(paramLabel = "OLD", description = "the member that leaves") String old,
+            @Parameters(paramLabel = "NEW-ID", description = "the id of the new member") String id,
+            @Parameters(paramLabel = "NEW-URL", description = "the address of the new member") String url,
             @Option(
                             names = "--wait",
                             paramLabel = "DURATION",
@@ -218,7 +225,7 @@ final class MembersCommand extends Subcommand {
                     "Brings back a member whose disk was wiped, damaged or rolled back, in every group that needs it. Asks first.",
             footer = "raft-client members repair B")
     int repair(
-            @Parameters(paramLabel = "ID") String id,
+            @Parameters(paramLabel = "ID", description = "the member, as raft-client members lists it") String id,
             @Option(
                             names = "--wait",
                             paramLabel = "DURATION",
@@ -258,7 +265,7 @@ final class MembersCommand extends Subcommand {
             name = "upgrade",
             mixinStandardHelpOptions = true,
             description =
-                    "Raises the version of the program's rules, once every member knows it; on nodes with several groups, in each of them. This ends the way back to older releases. Asks first.",
+                    "Enables the commands of a new release, once every member runs it. On nodes with several groups, it does so in each of them. This ends the way back to older releases. Asks first.",
             footer = "raft-client members upgrade")
     int upgrade(
             @Option(names = "--to", paramLabel = "N", description = "the version [the highest that any member knows]")

@@ -50,9 +50,6 @@ final class RaftClientCommand implements Callable<Integer> {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The arguments for which all subcommands must be loaded. */
-    private static final Set<String> HELP = Set.of("help", "--help", "-h", CompletionCommand.NAME);
-
     private static final Map<String, Supplier<Object>> SUBCOMMANDS = new LinkedHashMap<>();
 
     static {
@@ -122,13 +119,6 @@ final class RaftClientCommand implements Callable<Integer> {
     private @Nullable String group;
 
     @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORM",
-            scope = ScopeType.INHERIT,
-            description = "the form of the output: text, table or json [text]")
-    private CommandContext.Format format = CommandContext.Format.text;
-
-    @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             scope = ScopeType.INHERIT,
@@ -171,9 +161,16 @@ final class RaftClientCommand implements Callable<Integer> {
     private @Nullable String tokenFile;
 
     @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORM",
+            scope = ScopeType.INHERIT,
+            description = "the form of the output: text, table or json [text]")
+    private CommandContext.Format format = CommandContext.Format.text;
+
+    @Option(
             names = "--raw",
             scope = ScopeType.INHERIT,
-            description = "print values as they are, also to a terminal, which control characters can change")
+            description = "do not escape control characters when printing to a terminal")
     private boolean raw;
 
     @Option(
@@ -205,7 +202,8 @@ final class RaftClientCommand implements Callable<Integer> {
         RaftClientCommand root = new RaftClientCommand(terminal, fastPath);
         CommandLine line = new CommandLine(root);
         List<String> arguments = terminal.arguments();
-        boolean isHelp = arguments.stream().anyMatch(HELP::contains);
+        boolean isHelp =
+                arguments.stream().anyMatch(word -> HelpPage.isAskedFor(word) || word.equals(CompletionCommand.NAME));
         SUBCOMMANDS.forEach((name, subcommand) -> {
             if (isHelp || arguments.contains(name)) {
                 line.addSubcommand(subcommand.get());

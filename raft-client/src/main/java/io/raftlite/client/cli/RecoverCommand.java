@@ -25,7 +25,7 @@ final class RecoverCommand extends Subcommand {
             names = "--lost",
             split = ",",
             paramLabel = "ID",
-            description = "the nodes that never return with their data; none withdraws a stored plan")
+            description = "the nodes that never return with their data; --lost none withdraws a stored plan")
     private List<String> lost = new ArrayList<>();
 
     @Override

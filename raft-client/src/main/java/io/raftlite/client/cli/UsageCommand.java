@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /** {@code usage}: who uses the cluster, who holds its locks, and which keys are used most. */
 @Command(
         name = "usage",
-        description = "Shows the clients of each node, the locks with those who wait, and which keys are used most.",
+        description = "Shows the clients of each node, locks and their waiters, and which keys are used most.",
         footer = "raft-client usage --for 10s")
 final class UsageCommand extends Subcommand {
     private static final int MAX_LISTED = 10;

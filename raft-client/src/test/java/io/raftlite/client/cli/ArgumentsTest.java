@@ -222,8 +222,26 @@ class ArgumentsTest {
         assertThat(cli.out()).startsWith("#!").contains("doctor", "--verify", "replace");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-h", "--help", "--help=true", "help"})
+    void each_way_to_ask_for_help_lists_commands_and_options_in_groups(String word) {
+        assertThat(cli.run(word)).isZero();
+
+        assertThat(cli.out())
+                .containsSubsequence(
+                        "Commands for keys and locks:",
+                        "  lock ",
+                        "Commands that operate the cluster:",
+                        "  recover ",
+                        "Options for TLS and tokens:",
+                        "--tls-ca FILE",
+                        "Other options:",
+                        "--raw");
+    }
+
     @Test
     void help_is_a_command() {
+        assertThat(cli.run("help", "--help")).isZero();
         assertThat(cli.run("help")).isZero();
         assertThat(cli.run("help", "members", "add")).isZero();
         assertThat(cli.run("help", "check", "perf")).isZero();

@@ -49,7 +49,11 @@ final class DataCommand {
     private static CommandSpec spec(String name, String description) {
         CommandSpec spec = CommandSpecs.command("data " + name + " data/A", description);
         spec.addPositional(CommandSpecs.directory("the data directory of the node"));
-        spec.addOption(CommandSpecs.flag("--json", "print JSON: one object per line, for each entry or group"));
+        spec.addOption(CommandSpecs.flag(
+                "--json",
+                name.equals("dump")
+                        ? "print a line of JSON for each entry"
+                        : "print JSON; with groups, a line for each"));
         return spec;
     }
 

@@ -49,8 +49,7 @@ final class DemoCommand {
     private static CommandSpec spec(DemoAction action) {
         // Picocli treats a description as a format string, so % must be escaped.
         CommandSpec spec = CommandSpecs.command(
-                "demo " + action.example(),
-                "In a running demo, " + action.description().replace("%", "%%") + ".");
+                "demo " + action.example(), action.description().replace("%", "%%"), "The demo must be running.");
         spec.addOption(port());
         spec.addPositional(PositionalParamSpec.builder()
                 .type(List.class)

@@ -11,7 +11,6 @@ import java.security.Security;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,8 +19,6 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class NodeProgram {
     private static final int EXIT_BUG = 70;
     private static final String DNS_CACHE_TTL = "networkaddress.cache.ttl";
-
-    private static final Set<String> HELP = Set.of("help", "--help", "-h");
 
     private static final Map<String, Supplier<CommandSpec>> SUBCOMMANDS = new LinkedHashMap<>();
 
@@ -33,16 +30,10 @@ public final class NodeProgram {
         SUBCOMMANDS.put("bench-disk", BenchDiskCommand::spec);
         SUBCOMMANDS.put("token", TokenCommand::spec);
         SUBCOMMANDS.put("certs", CertsCommand::spec);
-        SUBCOMMANDS.put("help", NodeProgram::helpSpec);
+        SUBCOMMANDS.put("help", HelpCommand::spec);
     }
 
     private NodeProgram() {}
-
-    private static CommandSpec helpSpec() {
-        CommandSpec spec = CommandSpec.forAnnotatedObject(new CommandLine.HelpCommand());
-        spec.usageMessage().description("Shows the help of a command.").footer("raft-node help demo");
-        return spec;
-    }
 
     /** Runs the program; ends the process with 0, 1 (could not start, or halted), 2 (usage) or 70 (a bug). */
     public static void main(String[] arguments) {
@@ -111,7 +102,7 @@ public final class NodeProgram {
      */
     static CommandLine commandLine(List<String> arguments) {
         CommandLine command = new CommandLine(NodeCommand.spec());
-        boolean isForAll = arguments.stream().anyMatch(word -> HELP.contains(word) || word.startsWith("@"));
+        boolean isForAll = arguments.stream().anyMatch(word -> HelpPage.isAskedFor(word) || word.startsWith("@"));
         SUBCOMMANDS.forEach((name, spec) -> {
             if (isForAll || arguments.contains(name)) {
                 command.addSubcommand(name, spec.get());
@@ -127,6 +118,7 @@ public final class NodeProgram {
     private static int run(CommandLine.ParseResult command, PrintWriter out, PrintWriter err)
             throws NodeException, IOException {
         return switch (command.commandSpec().name()) {
+            case "help" -> HelpCommand.run(command, out);
             case "data" -> DataCommand.run(command, out);
             case "recover" -> RecoverCommand.run(command, out);
             case "reinstate" -> ReinstateCommand.run(command, out);

@@ -7,16 +7,28 @@ import java.util.Optional;
 
 /** A fault or repair in the demo cluster. Each is a subcommand, and a route of the control server. */
 public enum DemoAction {
-    KILL(Target.NODE, "kills a node, as kill -9 does"),
-    START(Target.NODE, "starts a killed node again, or a new member: D or E"),
-    PAUSE(Target.NODE, "stops the process of a node with SIGSTOP"),
-    RESUME(Target.NODE, "continues a paused node"),
-    PARTITION(Target.NODE, "cuts a node off from all others; clients still reach it"),
-    CUT(Target.LINK, "cuts the link between two nodes"),
-    DELAY(Target.ANY, "millis", 10_000, "delays a link, all links of a node, or all: by up to 10000 ms"),
-    DROP(Target.ANY, "percent", 100, "loses a part of what a link, a node or all of them send: 0 to 100 %"),
-    SLOW_MOTION(Target.NONE, "factor", 10, "delays all links by 10 ms times a factor: 2 to 10; 1 ends it"),
-    HEAL(Target.ANY, "repairs a link, all links of a node, or all links");
+    KILL(Target.NODE, "Kills a node, as kill -9 does."),
+    START(Target.NODE, "Starts a killed node again, or a new member: D or E."),
+    PAUSE(Target.NODE, "Stops the process of a node with SIGSTOP."),
+    RESUME(Target.NODE, "Continues a paused node."),
+    PARTITION(Target.NODE, "Cuts a node off from all others; clients still reach it."),
+    CUT(Target.LINK, "Cuts the link between two nodes."),
+    DELAY(
+            Target.ANY,
+            "millis",
+            10_000,
+            "Delays messages by up to 10000 ms. Name two nodes for their link, one for all of its links, or none for all links."),
+    DROP(
+            Target.ANY,
+            "percent",
+            100,
+            "Drops messages: 0 to 100 %. Name two nodes for their link, one for all of its links, or none for all links."),
+    SLOW_MOTION(
+            Target.NONE,
+            "factor",
+            10,
+            "Delays all links by 10 ms times a factor from 2 to 10. The factor 1 ends that."),
+    HEAL(Target.ANY, "Repairs links. Name two nodes for their link, one for all of its links, or none for all links.");
 
     /** The nodes that an action needs. */
     private enum Target {

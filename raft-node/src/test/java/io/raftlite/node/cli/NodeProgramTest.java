@@ -69,7 +69,25 @@ class NodeProgramTest {
         assertThat(run("help")).isZero();
         assertThat(run("help recover")).isZero();
 
-        assertThat(out.toString()).contains("--peers", "Usage: raft-node recover ");
+        assertThat(run("help data dump")).isZero();
+        assertThat(run("help nobody")).isEqualTo(2);
+
+        assertThat(out.toString()).contains("--peers", "Usage: raft-node recover ", "Usage: raft-node data dump ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-h", "--help", "-hV", "--help=true", "help"})
+    void each_way_to_ask_for_help_lists_the_commands_and_the_flags_in_groups(String line) {
+        assertThat(run(line)).isZero();
+
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "Commands:",
+                        "bench-disk",
+                        "The node and its cluster:",
+                        "--peers URL",
+                        "TLS and tokens:",
+                        "--tls-ca FILE");
     }
 
     /** Picocli prints to standard error if it cannot format a description. */
