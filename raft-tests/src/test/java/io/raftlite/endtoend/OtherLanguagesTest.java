@@ -137,6 +137,10 @@ class OtherLanguagesTest {
                             .getAsJsonObject())
                     .iterator();
             JsonObject first = events.next();
+            // The first watch may be confirmed before the stream names its subscription.
+            while (!first.has("subscription")) {
+                first = events.next();
+            }
             // The balancer may also choose the node that has the stream.
             for (int watch = 3; watch <= 4; watch++) {
                 List<String> curl =
