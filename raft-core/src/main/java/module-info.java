@@ -38,7 +38,6 @@ module io.raftlite.core {
     // Not only to named modules, because the HTTP transport and the node are automatic ones.
     exports io.raftlite.bootstrap;
     exports io.raftlite.driver;
-    exports io.raftlite.names;
     exports io.raftlite.replica;
     exports io.raftlite.typed;
     exports io.raftlite.version;

@@ -1,9 +1,9 @@
 package io.raftlite;
 
-import io.raftlite.names.MemberNames;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ final class ServerLogger {
     private final String name;
     private final Map<String, RecurringLogThrottle> throttles = new HashMap<>();
     private final Predicate<String> mayLog;
-    private MemberNames names = text -> text;
+    private UnaryOperator<String> names = UnaryOperator.identity();
     private long summarizedTerm;
     private long heartbeats;
     private long summaryNanos;
@@ -52,7 +52,7 @@ final class ServerLogger {
     }
 
     /** See {@link Raft#nameMembersWith}. */
-    void nameMembersWith(MemberNames names) {
+    void nameMembersWith(UnaryOperator<String> names) {
         this.names = names;
     }
 
@@ -123,7 +123,7 @@ final class ServerLogger {
 
     private Object[] withNames(Object... arguments) {
         return Stream.of(arguments)
-                .map(argument -> argument instanceof Throwable ? argument : names.replaceIds(String.valueOf(argument)))
+                .map(argument -> argument instanceof Throwable ? argument : names.apply(String.valueOf(argument)))
                 .toArray();
     }
 
