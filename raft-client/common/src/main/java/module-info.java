@@ -5,8 +5,12 @@ module io.raftlite.common {
     requires transitive com.google.gson;
     requires transitive okhttp3;
     requires org.slf4j;
+    requires static info.picocli;
     requires static org.jspecify;
 
+    exports io.raftlite.cli to
+            io.raftlite.client,
+            io.raftlite.node;
     // Not only to named modules, because raft-storage may be on the class path.
     exports io.raftlite.common;
     exports io.raftlite.health to

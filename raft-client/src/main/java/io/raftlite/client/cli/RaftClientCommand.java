@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.cli.HelpPage;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;

@@ -1,6 +1,6 @@
 package io.raftlite.node.cli;
 
-import io.raftlite.client.cli.HelpPage;
+import io.raftlite.cli.HelpPage;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.engine.InliningLimits;
 import java.io.IOException;

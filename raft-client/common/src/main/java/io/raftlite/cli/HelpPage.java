@@ -1,4 +1,4 @@
-package io.raftlite.client.cli;
+package io.raftlite.cli;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
