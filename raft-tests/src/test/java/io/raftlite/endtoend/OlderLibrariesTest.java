@@ -3,6 +3,7 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,6 +95,7 @@ class OlderLibrariesTest {
                             .filter(type -> type.isAssignableTo(EventListener.class))
                             .flatMap(type -> type.getMethods().stream()))
                     .filteredOn(method -> method.getDescriptor().startsWith("(Lokhttp3/Call;"))
+                    .filteredOn(method -> !method.getModifiers().contains(JavaModifier.STATIC))
                     .isNotEmpty()
                     .noneMatch(method ->
                             linker.lacks("okhttp3/EventListener", method.getName() + ":" + method.getDescriptor(), ""));
