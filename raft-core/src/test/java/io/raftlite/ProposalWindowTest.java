@@ -30,58 +30,12 @@ class ProposalWindowTest {
         assertThat(admits("x".repeat(8_193))).isFalse();
     }
 
-    @Test
-    void slow_disks_leave_large_commands_a_quarter_of_the_window() {
-        admits(LARGE);
-
-        pass(1_100);
-
-        assertThat(fill()).isEqualTo(16);
-        assertThat(leader.failure(requests)).hasMessageContaining("while commands are slow");
-        assertThat(admits("small")).isTrue();
-    }
-
-    @Test
-    void slow_disks_get_what_they_write_in_a_second() {
-        fill();
-        pass(6_000);
-        fill();
-
-        leader.persistAll();
-        storedBy(B, C);
-
-        assertThat(fill()).isEqualTo(10);
-    }
-
-    @Test
-    void the_window_opens_again_after_the_disks_have_recovered() {
-        fill();
-        pass(1_100);
-        fill();
-
-        leader.persistAll();
-        storedBy(B, C);
-        pass(2_000);
-
-        assertThat(fill()).isEqualTo(57);
-    }
-
-    @Test
-    void distance_does_not_shrink_the_window() {
-        admits(LARGE);
-        leader.persistAll();
-
-        pass(3_000);
-
-        assertThat(fill()).isEqualTo(56);
-    }
-
     @ParameterizedTest
-    @CsvSource({"1200, true", "1400, false"})
-    void a_standing_queue_shrinks_the_window_although_our_disk_is_fast(long millis, boolean admitsLarge) {
-        fill();
-        leader.persistAll();
-        leader.matched(B, 0, leader.status().lastIndex() - 30);
+    @CsvSource({"1200, true", "1300, false"})
+    void large_commands_are_refused_once_the_oldest_has_used_a_quarter_of_its_timeout(
+            long millis, boolean admitsLarge) {
+        admits(LARGE);
+        admits(LARGE);
 
         pass(millis);
 
@@ -90,73 +44,68 @@ class ProposalWindowTest {
     }
 
     @Test
-    void a_queue_that_stands_between_the_commit_and_the_state_machine_shrinks_the_window_too() {
+    void the_refusal_of_a_large_command_says_which_size_still_passes() {
+        fill();
+
+        assertThat(leader.failure(requests))
+                .isInstanceOf(RaftException.Overloaded.class)
+                .hasMessageContaining("those above 8192 bytes are refused");
+    }
+
+    @Test
+    void a_queue_that_stands_between_the_commit_and_the_state_machine_counts_too() {
         for (int i = 0; i < 30; i++) {
             admits(LARGE);
         }
         leader.persistAll();
-        fill();
+        admits(LARGE);
+        admits(LARGE);
         storedBy(B, C);
 
         pass(1_400);
 
         assertThat(leader.status().commitIndex()).isEqualTo(leader.status().lastIndex());
         assertThat(admits(LARGE)).isFalse();
-        assertThat(admits("small")).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"100, 57", "400, 17"})
-    void a_full_small_window_opens_only_if_the_large_one_would_not_be_slow(long millis, int admitted) {
-        fill();
-        leader.persistAll();
-        leader.matched(B, 0, leader.status().lastIndex() - 30);
-        pass(1_400);
-        fill();
-        storedBy(B);
-
-        for (int commit = 0; commit < 40; commit++) {
-            fill();
-            leader.persistAll();
-            pass(millis);
-            fill();
-            leader.persistAll();
-            storedBy(B);
-        }
-
-        assertThat(fill()).isEqualTo(admitted);
     }
 
     @Test
-    void the_window_opens_again_after_a_standing_queue_although_the_followers_are_far() {
+    void the_whole_window_is_open_again_as_soon_as_the_old_commands_are_applied() {
         fill();
-        leader.persistAll();
-        leader.matched(B, 0, leader.status().lastIndex() - 30);
-        pass(2_600);
+        pass(1_500);
         fill();
-        storedBy(B);
 
-        for (int roundTrip = 0; roundTrip < 100; roundTrip++) {
-            for (int i = 0; i < 8; i++) {
-                pass(100);
-                admits(LARGE);
-                leader.persistAll();
-            }
-            pass(100);
-            storedBy(B);
-        }
+        leader.persistAll();
+        storedBy(B, C);
 
         assertThat(fill()).isEqualTo(57);
     }
 
-    @Test
-    void a_disk_that_is_slow_only_at_the_leader_does_not_shrink_the_window() {
-        admits(LARGE);
+    @ParameterizedTest
+    @CsvSource({"20, 1500", "72, 0"})
+    void small_commands_that_are_old_or_many_leave_large_ones_a_64th_of_the_window(int count, long millis) {
+        // Large commands that were applied must not count any more.
+        fill();
+        leader.persistAll();
         storedBy(B, C);
+        for (int i = 0; i < count; i++) {
+            admits("x".repeat(8_000));
+        }
 
-        pass(1_500);
+        pass(millis);
 
-        assertThat(fill()).isEqualTo(56);
+        assertThat(fill()).isEqualTo(2);
+    }
+
+    @Test
+    void distance_does_not_shrink_the_window() {
+        for (int roundTrip = 0; roundTrip < 10; roundTrip++) {
+            admits(LARGE);
+            pass(1_000);
+
+            assertThat(fill()).isEqualTo(56);
+            leader.persistAll();
+            storedBy(B, C);
+        }
     }
 
     @Test
