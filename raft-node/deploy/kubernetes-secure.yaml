@@ -36,15 +36,6 @@ spec:
               value: $(RAFT_ADVERTISE)
             - name: RAFT_TOKEN_FILE
               value: /etc/raft-lite/ops.token
-          startupProbe:
-            httpGet:
-              scheme: HTTPS
-          livenessProbe:
-            httpGet:
-              scheme: HTTPS
-          readinessProbe:
-            httpGet:
-              scheme: HTTPS
           volumeMounts:
             - name: secret
               mountPath: /etc/raft-lite

@@ -41,6 +41,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
@@ -447,7 +448,7 @@ class TlsNodeTest {
 
     @Test
     void a_plain_request_is_asked_to_use_tls_unless_the_cluster_changes_over() throws Exception {
-        Request plain = request("http", "/livez").build();
+        Request plain = request("http", "/version").build();
         try (RaftNode node = start();
                 Response response = client().newCall(plain).execute()) {
             assertThat(response.code()).isEqualTo(400);
@@ -460,6 +461,60 @@ class TlsNodeTest {
             assertThat(response.code()).isEqualTo(200);
             assertThat(get(client(), "/livez")).startsWith("200 ");
             assertThat(both.config().advertise()).hasScheme("http");
+        }
+    }
+
+    /** Sends a request without TLS, and returns all that the node sends until it closes the connection. */
+    private String plain(String requestLine, String rest) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream()
+                    .write((requestLine + " HTTP/1.1\r\nHost: localhost\r\n" + rest + "\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void a_plain_probe_gets_what_a_caller_without_a_token_gets_and_its_connection_is_closed() throws Exception {
+        Path tokens = Files.writeString(directory.resolve("tokens"), "ops admin sha256:" + "0".repeat(64) + "\n");
+        NodeConfig config = NodeConfig.builder("tls", "A", Map.of("A", URI.create("https://localhost:" + port)))
+                .tls(config(false, true).build().settings().tls().orElseThrow())
+                .tokens(tokens)
+                .inMemory()
+                .build();
+        try (RaftNode node = KeyValueNode.start(config)) {
+            node.ready().join();
+
+            for (String path : List.of("/livez", "/readyz", "/readyz?all&skipLeaderless")) {
+                assertThat(plain("GET " + path, ""))
+                        .startsWith("HTTP/1.1 200 ")
+                        .contains("Connection: close")
+                        .endsWith("\r\n\r\n" + get(client(), path).substring("200 ".length()));
+            }
+        }
+    }
+
+    @Test
+    void every_other_plain_request_is_refused_however_much_it_looks_like_a_probe() throws Exception {
+        try (RaftNode node = start()) {
+            assertThat(plain("GET /readyz", "")).startsWith("HTTP/1.1 503 ");
+            for (String line : List.of(
+                    "POST /livez",
+                    "GET /livez/../api/v1/status",
+                    "GET /livez;x",
+                    "GET /groups/a/livez",
+                    "GET /api/v1/forward/" + node.config().advertise().getAuthority() + "/livez")) {
+                assertThat(plain(line, "")).as(line).contains("\"not-encrypted\"");
+            }
+            assertThat(plain("GET /livez", "Content-Length: 2\r\n\r\n")).contains("\"not-encrypted\"");
+            OkHttpClient http2 = new OkHttpClient.Builder()
+                    .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
+                    .build();
+            try (Response response =
+                    http2.newCall(request("http", "/livez").build()).execute()) {
+                assertThat(response.body().string()).contains("\"not-encrypted\"");
+            }
         }
     }
 
