@@ -36,11 +36,11 @@ public final class Tls {
      */
     public static final String ALPN_MEMBER = "raft-lite-member";
 
-    /** Like {@link #ALPN_MEMBER}, for the Java client. */
+    /** The ALPN name of the Java client's other connections. Only nodes of release 1.9 prefer those. */
     public static final String ALPN_CLIENT = "raft-lite-client";
 
-    /** Like {@link #ALPN_MEMBER}, for a connection that the Java client opens to renew leases. */
-    public static final String ALPN_RENEWAL = "raft-lite-renewal";
+    /** Like {@link #ALPN_MEMBER}, for a connection that the Java client opens to renew leases, or to ask for a status. */
+    public static final String ALPN_URGENT = "raft-lite-renewal";
 
     private final TlsFiles files;
     private final Check check;

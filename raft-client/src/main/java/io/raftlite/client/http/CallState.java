@@ -84,7 +84,9 @@ final class CallState extends EventListener {
 
     @Override
     public void secureConnectStart(Call call) {
-        security.beforeHandshake(call.request().url().encodedPath().endsWith(ApiRoute.RENEW_LEASES.path()));
+        // An overloaded node must keep its locks, and must tell the operator that it is overloaded.
+        String path = call.request().url().encodedPath();
+        security.beforeHandshake(path.endsWith(ApiRoute.RENEW_LEASES.path()) || path.endsWith(ApiRoute.STATUS.path()));
     }
 
     @Override

@@ -4,9 +4,12 @@ import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.GroupPath;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HttpString;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.regex.Pattern;
+import org.xnio.IoUtils;
+import org.xnio.StreamConnection;
 import org.xnio.XnioIoThread;
 
 /** Shortcuts for Undertow's exchanges and I/O threads. */
@@ -41,6 +44,17 @@ public final class Exchanges {
             return true;
         } catch (RejectedExecutionException serverStopped) {
             return false;
+        }
+    }
+
+    /**
+     * Lets another I/O thread close the sockets of this one. XNIO polls a thread's selector whenever that thread closes one of its own sockets.
+     * So if thousands are ready because their callers have left, closing them there takes quadratic time.
+     */
+    static void closeOnOtherThread(XnioIoThread thread, List<StreamConnection> sockets) {
+        Runnable close = () -> sockets.forEach(IoUtils::safeClose);
+        if (!tryExecute(thread.getWorker().getIoThread(thread.getNumber() + 1), close)) {
+            close.run();
         }
     }
 

@@ -141,6 +141,13 @@ final class IdleConnectionCloser {
         return firstRequestTimeout;
     }
 
+    /** Returns whether a client's connection has neither an open request nor a stream of batches. */
+    boolean isBetweenRequests(StreamConnection connection) {
+        SocketAddress from = connection.getPeerAddress();
+        TrackedConnection tracked = from == null ? null : connections.get(from);
+        return tracked != null && tracked.upgraded == null && tracked.requests.isEmpty();
+    }
+
     int size() {
         return connections.size();
     }
@@ -162,15 +169,10 @@ final class IdleConnectionCloser {
         }
     }
 
-    /** Returns whether another connection fits, if necessary in place of those that have been idle for a while. */
-    boolean freeSlot() {
+    /** Closes idle connections if another one would not fit: those that have been idle for a while, or else one that was used a moment ago. */
+    void freeSlot() {
         // Watches and requests share the memory of the connections, so closing a single one may not be enough.
-        return !isFull() || evict(Math.max(1, limit / 100), MIN_IDLE_NANOS, size());
-    }
-
-    /** Like {@link #freeSlot}, but also closes a connection that was used a moment ago. */
-    void freeSlotAtOnce() {
-        if (!freeSlot()) {
+        if (isFull() && !evict(Math.max(1, limit / 100), MIN_IDLE_NANOS, size())) {
             evict(1, 0, Math.min(size(), MAX_CHECKED_AT_ONCE));
         }
     }
@@ -262,7 +264,7 @@ final class IdleConnectionCloser {
 
     /** Returns whether a member sent the request: only members get a success status on these paths. */
     private static boolean isOfMember(HttpServerExchange exchange) {
-        return isSuccess(exchange) && CallerKind.isPathOfMembers(exchange.getRequestPath());
+        return isSuccess(exchange) && UrgentCallers.isPathOfMembers(exchange.getRequestPath());
     }
 
     private static boolean isSuccess(HttpServerExchange exchange) {

@@ -47,8 +47,8 @@ final class NewConnection {
         return count;
     }
 
-    CallerKind kind() {
-        return CallerKind.of(firstBytes);
+    boolean isUrgent() {
+        return UrgentCallers.isUrgent(firstBytes);
     }
 
     /** Puts the first bytes into a buffer, and returns false if the caller has left. To find that out, it may read further bytes. */

@@ -38,6 +38,8 @@ import org.xnio.channels.AcceptingChannel;
 class ConnectionGateTest {
     private static final String HELLO = "\u0016hello";
     private static final String MEMBER = "GET /raft/v1/links/control HTTP/1.1";
+    private static final String RENEWAL = "POST /api/v1/leases/renew HTTP/1.1";
+    private static final String PROBE = "GET /readyz HTTP/1.1";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int MAX_SOCKETS = 40;
 
@@ -64,7 +66,6 @@ class ConnectionGateTest {
                 ChannelListeners.<StreamConnection>openListenerAdapter(accepted::add),
                 OptionMap.EMPTY);
         var shared = new ConnectionGate.Port(
-                new AcceptPause(port),
                 admitted,
                 waiting,
                 MAX_SOCKETS,
@@ -111,12 +112,9 @@ class ConnectionGateTest {
     }
 
     /** Hands over sockets in one round, and observes something before the next poll. */
-    private <T> T inOneRound(List<StreamConnection> sockets, long nanosEach, Supplier<T> observe) {
+    private <T> T inOneRound(List<StreamConnection> sockets, Supplier<T> observe) {
         Supplier<T> round = () -> {
-            for (StreamConnection socket : sockets) {
-                gate.onAccepted(socket);
-                nanos.addAndGet(nanosEach);
-            }
+            sockets.forEach(gate::onAccepted);
             return observe.get();
         };
         return CompletableFuture.supplyAsync(round, worker.getIoThread()).join();
@@ -124,7 +122,7 @@ class ConnectionGateTest {
 
     private StreamConnection call(String text) throws Exception {
         StreamConnection socket = connect(text);
-        return inOneRound(List.of(socket), 0, () -> socket);
+        return inOneRound(List.of(socket), () -> socket);
     }
 
     private void callAndShutDown(String text) throws Exception {
@@ -140,7 +138,7 @@ class ConnectionGateTest {
     }
 
     private void awaitWaiting(int count) {
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> inOneRound(List.of(), 0, waiting::get) == count);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> inOneRound(List.of(), waiting::get) == count);
     }
 
     private void fillWithIdle() throws Exception {
@@ -155,52 +153,42 @@ class ConnectionGateTest {
     }
 
     @Test
-    void a_flood_waits_for_the_next_poll_and_a_member_does_not() throws Exception {
+    void a_flood_beyond_the_slice_waits_for_the_next_poll_and_a_member_does_not() throws Exception {
         List<StreamConnection> flood = new ArrayList<>();
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 2 * ConnectionGate.SLICE + 1; i++) {
             flood.add(connect("PUT"));
         }
         flood.add(connect(MEMBER));
 
-        List<String> first = inOneRound(flood, 0, () -> List.copyOf(served));
+        List<String> first = inOneRound(flood, () -> List.copyOf(served));
 
-        assertThat(first).hasSize(AdmissionQuota.PER_ROUND + 1).endsWith(MEMBER);
+        assertThat(first).hasSize(ConnectionGate.SLICE + 1).endsWith(MEMBER);
         awaitWaiting(0);
-        assertThat(served).hasSize(31);
+        assertThat(served).hasSameSizeAs(flood);
     }
 
     @Test
-    void the_port_accepts_nothing_until_a_thread_that_lags_has_polled() throws Exception {
-        List<StreamConnection> two = List.of(connect("PUT"), connect("PUT"));
+    void urgent_callers_are_admitted_in_order_and_then_the_others_newest_first() throws Exception {
+        beginHandshakes();
+        for (String text : List.of("old", RENEWAL, "new", MEMBER, PROBE)) {
+            call(text);
+        }
 
-        assertThat(inOneRound(two, AdmissionQuota.LAG_NANOS, port::isAcceptResumed))
-                .isFalse();
+        tasks.forEach(Runnable::run);
 
-        assertThat(connect("PUT").isOpen()).isTrue();
+        awaitWaiting(0);
+        assertThat(served).containsExactly(RENEWAL, MEMBER, PROBE, "new", "old");
     }
 
     @Test
-    void the_port_stays_paused_while_another_thread_lags() {
-        AcceptPause pause = new AcceptPause(port);
-        pause.setLagging(worker.getIoThread(), true);
-        pause.setLagging(Thread.currentThread(), true);
-
-        pause.setLagging(worker.getIoThread(), false);
-
-        assertThat(port.isAcceptResumed()).isFalse();
-        pause.setLagging(Thread.currentThread(), false);
-        assertThat(port.isAcceptResumed()).isTrue();
-    }
-
-    @Test
-    void a_connection_frees_its_slot_only_after_an_idle_second() throws Exception {
+    void a_newcomer_at_a_full_node_replaces_the_connection_that_has_been_idle_the_longest() throws Exception {
         fillWithIdle();
 
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1) - 1);
+        call("new");
 
-        assertThat(admitted.freeSlot()).isFalse();
-        nanos.incrementAndGet();
-        assertThat(admitted.freeSlot()).isTrue();
+        assertClosed(0);
+        assertThat(served).endsWith("new");
+        assertThat(admitted.size()).isEqualTo(MAX_SOCKETS);
     }
 
     @Test
@@ -274,16 +262,14 @@ class ConnectionGateTest {
     @Test
     void only_the_surplus_is_closed_and_only_after_it_has_waited() throws Exception {
         beginHandshakes();
-        for (int i = 0; i < AdmissionQueue.MAX_SPARSE; i++) {
-            call(MEMBER);
-        }
+        call(MEMBER);
         call("old");
         nanos.addAndGet(ConnectionGate.MIN_WAIT.toNanos());
         while (callers.size() < MAX_SOCKETS + 3) {
             call("young");
         }
 
-        assertClosed(AdmissionQueue.MAX_SPARSE);
+        assertClosed(1);
         awaitWaiting(MAX_SOCKETS + 2);
         nanos.addAndGet(ConnectionGate.MIN_WAIT.toNanos());
         awaitWaiting(MAX_SOCKETS);

@@ -18,30 +18,28 @@ import okhttp3.Request;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class CallerKindTest {
+class UrgentCallersTest {
     @ParameterizedTest
     @CsvSource({
-        "GET /raft/v1/links/control HTTP/1.1, MEMBER",
-        "GET /groups/a/snapshot/7 HTTP/1.1, MEMBER",
-        "POST /groups/a/api/v1/leases/renew?check=k HTTP/1.1, RENEWAL",
-        "GET /readyz?all HTTP/1.1, URGENT",
-        "PUT /api/v1/kv/readyz HTTP/1.1, ORDINARY",
-        "PUT /api/v1/kv/raft-lite-member HTTP/1.1, ORDINARY",
-        "GET ?, ORDINARY",
-        "G, ORDINARY"
+        "GET /raft/v1/links/control HTTP/1.1, true",
+        "GET /groups/a/snapshot/7 HTTP/1.1, true",
+        "POST /groups/a/api/v1/leases/renew?check=k HTTP/1.1, true",
+        "GET /readyz?all HTTP/1.1, true",
+        "GET /livez HTTP/1.1, true",
+        "GET /metrics HTTP/1.1, true",
+        "PUT /api/v1/kv/readyz HTTP/1.1, false",
+        "PUT /api/v1/kv/raft-lite-member HTTP/1.1, false",
+        "GET ?, false",
+        "G, false"
     })
-    void a_plain_caller_is_known_by_its_path(String line, CallerKind kind) {
-        assertThat(CallerKind.of(line.getBytes(StandardCharsets.US_ASCII))).isEqualTo(kind);
+    void a_plain_caller_is_known_by_its_path(String line, boolean isUrgent) {
+        assertThat(UrgentCallers.isUrgent(line.getBytes(StandardCharsets.US_ASCII)))
+                .isEqualTo(isUrgent);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        Tls.ALPN_MEMBER + ", MEMBER",
-        Tls.ALPN_RENEWAL + ", RENEWAL",
-        Tls.ALPN_CLIENT + ", URGENT",
-        "other, ORDINARY"
-    })
-    void a_client_hello_names_its_caller_beside_what_proxies_need(String alpnName, CallerKind kind) throws Exception {
+    @CsvSource({Tls.ALPN_MEMBER + ", true", Tls.ALPN_URGENT + ", true", Tls.ALPN_CLIENT + ", false", "other, false"})
+    void a_client_hello_names_its_caller_beside_what_proxies_need(String alpnName, boolean isUrgent) throws Exception {
         Tls tls = Tls.read(new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
         String host = "raft-0.raft.a-namespace-with-a-long-name.svc.cluster.test";
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -57,7 +55,7 @@ class CallerKindTest {
                 byte[] buffer = new byte[NewConnection.FIRST_BYTES];
                 byte[] hello = Arrays.copyOf(buffer, accepted.getInputStream().read(buffer));
 
-                assertThat(CallerKind.of(hello)).isEqualTo(kind);
+                assertThat(UrgentCallers.isUrgent(hello)).isEqualTo(isUrgent);
                 assertThat(new String(hello, StandardCharsets.ISO_8859_1)).contains(host, "http/1.1");
             }
         }
