@@ -6,16 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import okio.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -155,51 +151,21 @@ class OneAddressTest {
             cluster.options(("--groups --election-timeout 2s" + (hasTls ? tls : "")).split(" ", -1));
             cluster.start(name);
         }
-        cluster.await("the ports to open", () -> cluster.names().stream().allMatch(name -> isOpen(cluster.port(name))));
-    }
-
-    private static boolean isOpen(int port) {
-        try (Socket socket = new Socket("localhost", port)) {
-            return socket.isConnected();
-        } catch (IOException notYet) {
-            return false;
-        }
+        cluster.await("the ports to open", () -> cluster.names().stream()
+                .allMatch(name -> BalancerOfManual.isOpen(cluster.port(name))));
     }
 
     private void startBalancer(String program, RealCluster cluster, boolean hasTls) throws Exception {
         int port = FreePorts.next();
-        List<String> blocks = Readme.read("raft-node/docs/reference/networks.md")
-                .onPorts(cluster.names().stream().map(cluster::port).toList())
-                .blocks(program);
-        String settings = blocks.get(0);
-        for (String line : hasTls ? blocks.get(1).lines().toList() : List.<String>of()) {
-            String first = line.strip().split(" ", 2)[0];
-            settings = settings.replaceFirst("(?m)^ *" + first + " .*$", Matcher.quoteReplacement(line));
-        }
-        settings = settings.replaceFirst(
-                        "(bind :|listen )8000", (program.equals("nginx") ? "listen" : "bind") + " 127.0.0.1:" + port)
-                .replace("server localhost:", "server 127.0.0.1:")
-                .replace("/etc/raft", directory.toString());
-        Path file = directory.resolve("balancer.conf");
-        Files.writeString(file, program.equals("nginx") ? wholeNginx(settings) : settings);
-        List<String> command = program.equals("nginx")
-                ? List.of("nginx", "-p", directory.toString(), "-e", "stderr", "-c", file.toString())
-                : List.of("haproxy", "-db", "-f", file.toString());
-        RunningProcess balancer = RunningProcess.start(directory, command);
+        RunningProcess balancer = BalancerOfManual.start(
+                program,
+                directory,
+                port,
+                cluster.names().stream().map(cluster::port).toList(),
+                hasTls);
         balancers.add(balancer);
-        cluster.await("the balancer to listen", () -> isOpen(port) || !balancer.isAlive());
-        assertThat(balancer.isAlive()).as(balancer.text()).isTrue();
         environment.put("RAFT_ENDPOINTS", (hasTls ? "https" : "http") + "://localhost:" + port);
         run("health --wait 1m --all");
-    }
-
-    /** Keeps all files of nginx in the test's directory. */
-    private static String wholeNginx(String http) {
-        String paths = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-                .map(kind -> kind + "_temp_path " + kind + ";\n")
-                .collect(Collectors.joining());
-        return "daemon off; master_process off; pid nginx.pid; error_log stderr; events {}\nhttp {\naccess_log off;\n"
-                + paths + http + "}\n";
     }
 
     private RunningProcess begin(String arguments) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.client.RaftClient;
 import io.raftlite.ports.FreePorts;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,21 +85,16 @@ class RollingRestartTest {
         DeployFilesTest.require("haproxy", "it is a package of most systems");
         start("--drain", "5s");
         int port = FreePorts.next();
-        String settings = Readme.read("raft-node/docs/reference/networks.md")
-                .onPorts(cluster.names().stream().map(cluster::port).toList())
-                .blocks("haproxy")
-                .get(0)
-                .replace("bind :8000", "bind localhost:" + port);
-        Path file = Files.writeString(directory.resolve("haproxy.cfg"), settings);
+        List<Integer> ports = cluster.names().stream().map(cluster::port).toList();
         List<URI> balancer = List.of(URI.create("http://localhost:" + port));
-        try (RunningProcess process =
-                RunningProcess.start(directory, List.of("haproxy", "-db", "-f", file.toString()))) {
-            assertThat(process.isAlive()).as(process.text()).isTrue();
+        try (RunningProcess process = BalancerOfManual.start("haproxy", directory, port, ports, false)) {
             RestartLoad.awaitReady(balancer);
             loads.add(RestartLoad.of("new-connections", new FailoverClient(balancer, 0)));
             loads.add(RestartLoad.of("idle-connections", new FailoverClient(balancer, 8)));
 
             restartAll();
+
+            assertThat(process.isAlive()).as(process.text()).isTrue();
         }
     }
 }
