@@ -276,6 +276,23 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftNodeImpaired", alertstate="firing", cluster="c", code="apply-stalled", node="A", severity="ticket"}', value: 1}
 
+  # A admits too few connections, which both of its groups report. B refuses a caller now and then, and C has had a short burst.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_overload_refusals_total{cluster="c/accounts", node="A/accounts", limit="admission"}', values: "0+600x12"}
+      - {series: 'raft_overload_refusals_total{cluster="c/orders", node="A/orders", limit="admission"}', values: "0+600x12"}
+      - {series: 'raft_overload_refusals_total{cluster="c/orders", node="A/orders", limit="memory"}', values: "0x12"}
+      - {series: 'raft_overload_refusals_total{cluster="c/orders", node="B/orders", limit="queues"}', values: "0+30x12"}
+      - {series: 'raft_overload_refusals_total{cluster="c/orders", node="C/orders", limit="queues"}', values: "0 0 0 5000x9"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftNodeOverloaded", alertstate="firing", cluster="c", limit="admission", node="A", severity="page"}', value: 1}
+      - expr: ALERTS{alertstate="firing", node="C"}
+        eval_time: 8m
+        exp_samples: []
+
   # A refuses watches.
   - interval: 1m
     input_series:

@@ -23,7 +23,7 @@ public final class OverloadMonitor {
 
     private final String node;
     private final LongSupplier nanoTime;
-    private final Map<Limit, Long> totals = new EnumMap<>(Map.of(Limit.ADMISSION, 0L));
+    private final Map<Limit, Long> totals = new EnumMap<>(Limit.class);
     private final Map<Limit, Long> overloadedNanos = new EnumMap<>(Limit.class);
     private long streak;
     private long streakBegunNanos;
@@ -36,6 +36,10 @@ public final class OverloadMonitor {
     OverloadMonitor(String node, LongSupplier nanoTime) {
         this.node = node;
         this.nanoTime = nanoTime;
+        // Prometheus sees no increase in the first sample of a series, so each limit has one from the start.
+        for (Limit limit : Limit.values()) {
+            totals.put(limit, 0L);
+        }
     }
 
     public void onRefused(Limit limit) {

@@ -29,7 +29,13 @@ class OverloadMonitorTest {
         assertThat(refuse(Limit.MEMORY, 10, 1_000)).isZero();
 
         assertThat(monitor.recent()).isEmpty();
-        assertThat(monitor.totals()).isEqualTo(Map.of(Limit.ADMISSION, 0L, Limit.MEMORY, 60L, Limit.QUEUES, 1_900L));
+        assertThat(monitor.totals()).containsAllEntriesOf(Map.of(Limit.MEMORY, 60L, Limit.QUEUES, 1_900L));
+    }
+
+    @Test
+    void every_limit_is_counted_from_zero() {
+        assertThat(monitor.totals()).containsOnlyKeys(Limit.values()).allSatisfy((limit, count) -> assertThat(count)
+                .isZero());
     }
 
     @Test
@@ -52,7 +58,8 @@ class OverloadMonitorTest {
         Problem.response(OutOfResourceErrors.DISK, context);
         Problem.ofInvalid(new ProblemException(Limit.WAITERS, "full"), context);
 
-        assertThat(context.overload().totals())
-                .isEqualTo(Map.of(Limit.ADMISSION, 0L, Limit.WAITERS, 1L, Limit.QUEUES, 1L));
+        assertThat(context.overload().totals().entrySet())
+                .filteredOn(total -> total.getValue() > 0)
+                .containsOnly(Map.entry(Limit.WAITERS, 1L), Map.entry(Limit.QUEUES, 1L));
     }
 }

@@ -40,6 +40,24 @@ class MetricNamesTest {
                         Arrays.stream(Metric.values()).map(MetricNamesTest::row).toList());
     }
 
+    @Test
+    void the_document_lists_every_alert_with_its_severity() throws IOException {
+        Pattern rule = Pattern.compile("(?s)- alert: (\\w+).*?severity: (\\w+)");
+        Pattern row = Pattern.compile("(?m)^\\| (Raft\\w+) \\| (\\w+) \\|");
+
+        assertThat(alerts(row, DOCUMENT))
+                .isNotEmpty()
+                .containsExactlyElementsOf(alerts(rule, Path.of("deploy", "prometheus-rules.yml")));
+    }
+
+    private static List<String> alerts(Pattern nameAndSeverity, Path file) throws IOException {
+        return nameAndSeverity
+                .matcher(Files.readString(file))
+                .results()
+                .map(alert -> alert.group(1) + " " + alert.group(2))
+                .toList();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"prometheus-rules.yml", "grafana-dashboard.json"})
     void alerts_and_dashboard_use_only_names_that_are_served(String file) throws IOException {
