@@ -6,6 +6,7 @@ import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
+import io.undertow.util.WorkerUtils;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -98,14 +99,11 @@ public final class BodyReader {
         if (readAvailable(channel)) {
             return;
         }
-        try {
-            deadline = exchange.getIoThread()
-                    .executeAfter(() -> IoUtils.safeClose(exchange.getConnection()), maxSeconds, TimeUnit.SECONDS);
-        } catch (RejectedExecutionException stopping) {
-            // The server is stopping. A closed connection lets the sender try another node.
-            IoUtils.safeClose(exchange.getConnection());
-            return;
-        }
+        deadline = WorkerUtils.executeAfter(
+                exchange.getIoThread(),
+                () -> IoUtils.safeClose(exchange.getConnection()),
+                maxSeconds,
+                TimeUnit.SECONDS);
         // The deadline would keep an exchange in memory that has ended without a read.
         exchange.addExchangeCompleteListener((ended, next) -> {
             end();
