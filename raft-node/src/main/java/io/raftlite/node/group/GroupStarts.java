@@ -6,6 +6,7 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.node.bootstrap.NodeBootstrap;
 import io.raftlite.node.engine.NodeBudgets;
 import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.store.NewStore;
 import io.raftlite.node.store.StoreBudgets;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.HttpHandler;
@@ -55,15 +56,15 @@ public final class GroupStarts {
             NodeHost host, NodeConfig config, StoreBudgets stores, Optional<NodeBootstrap.CatalogIdentity> given)
             throws NodeException {
         NodeBudgets budgets = host.budgetsOfGroup();
-        StoreBudgets.Store store =
-                stores.create(config.name(), config.spoolDirectory(), budgets.clients(), host.memory());
+        NewStore store =
+                NewStore.create(config.name(), config.spoolDirectory(), stores, budgets.clients(), host.memory());
         try {
             RunningGroup started = RunningGroup.start(
                     host,
                     config,
                     budgets,
                     store.machine(),
-                    (node, api) -> store.routes().apply(node),
+                    (node, api) -> store.routes().apply(node.served()),
                     given);
             var unused = started.stopped()
                     .whenComplete((done, failure) -> store.release().run());

@@ -1,7 +1,7 @@
 package io.raftlite.node.store;
 
 import io.raftlite.Status;
-import io.raftlite.node.RaftNode;
+import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.kv.Load;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
@@ -14,12 +14,12 @@ import java.util.concurrent.ExecutionException;
  * leader, so a load that a new leader finds is abandoned. Not thread-safe.
  */
 final class AbandonedLoadCleaner {
-    private final RaftNode node;
+    private final ServedNode node;
 
     /** The term in which this node, as leader, found no abandoned load; 0 if it must check again. */
     private long cleanTerm;
 
-    AbandonedLoadCleaner(RaftNode node) {
+    AbandonedLoadCleaner(ServedNode node) {
         this.node = node;
     }
 
@@ -37,17 +37,14 @@ final class AbandonedLoadCleaner {
 
     private void abandon(Status status) {
         try {
-            Applied found = node.served().calls().read(Query.load()).get();
+            Applied found = node.calls().read(Query.load()).get();
             if (found.term() != status.term()) {
                 // The load may belong to a restore that has begun since at another leader.
                 return;
             }
             long id = Reply.decode(found.result()).version();
             if (id > 0) {
-                node.served()
-                        .calls()
-                        .submit(Load.abandon(id), new Origin.Anonymous())
-                        .get();
+                node.calls().submit(Load.abandon(id), new Origin.Anonymous()).get();
             }
             cleanTerm = status.term();
         } catch (ExecutionException later) {
