@@ -416,7 +416,7 @@ class TlsNodeTest {
     void a_client_without_a_certificate_is_a_line_in_the_log() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(AccessDeniedLog.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(AccessDeniedLog.LOGGER);
         logger.setLevel(Level.WARN);
         logger.addAppender(log);
         try (RaftNode strict = start(false, true)) {

@@ -11,7 +11,10 @@ import org.slf4j.LoggerFactory;
 
 /** Logs denied requests (401, 403), at most one a minute per name and address, so that clients cannot flood the log. */
 public final class AccessDeniedLog {
-    private static final Logger logger = LoggerFactory.getLogger(AccessDeniedLog.class);
+    /** Programs configure their audit log by this name, so it does not follow the class. */
+    public static final String LOGGER = "io.raftlite.node.http.AccessDeniedLog";
+
+    private static final Logger logger = LoggerFactory.getLogger(LOGGER);
     private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MAX_SENDERS = 1_000;
 
@@ -66,8 +69,7 @@ public final class AccessDeniedLog {
     }
 
     private static String request(HttpServerExchange exchange) {
-        return exchange.getRequestMethod() + " "
-                + AdminLog.line(ApiDispatcher.loggedPath(exchange), AdminLog.MAX_CHARACTERS);
+        return exchange.getRequestMethod() + " " + AdminLog.line(RequestPath.forLog(exchange), AdminLog.MAX_CHARACTERS);
     }
 
     static boolean isRefusal(int status) {

@@ -12,7 +12,10 @@ import org.slf4j.LoggerFactory;
 
 /** Writes a line for each request that only an admin may send: who, from where, what, and with which result. */
 public final class AdminLog {
-    private static final Logger logger = LoggerFactory.getLogger(AdminLog.class);
+    /** Programs configure their audit log by this name, so it does not follow the class. */
+    public static final String LOGGER = "io.raftlite.node.http.AdminLog";
+
+    private static final Logger logger = LoggerFactory.getLogger(LOGGER);
     static final int MAX_CHARACTERS = 200;
 
     /**

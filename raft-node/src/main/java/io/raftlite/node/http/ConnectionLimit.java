@@ -27,6 +27,9 @@ import org.xnio.IoUtils;
  * files: a node that cannot open its log must halt. They must also fit into their part of the heap.
  */
 public final class ConnectionLimit {
+    /** The limit on the open requests of clients, however many connections are allowed. */
+    static final int MAX_IN_FLIGHT = 16_384;
+
     private static final Logger logger = LoggerFactory.getLogger(ConnectionLimit.class);
     private static final AttachmentKey<Boolean> IS_COUNTED = AttachmentKey.create(Boolean.class);
 

@@ -15,12 +15,19 @@ import org.xnio.XnioIoThread;
 /** Shortcuts for Undertow's exchanges and I/O threads. */
 public final class Exchanges {
     private static final Pattern FORWARD_TARGET = Pattern.compile("^" + ApiRoute.FORWARD.prefix() + "[^/]+");
+    private static final HttpString TYPE_OPTIONS = new HttpString("X-Content-Type-Options");
+    private static final HttpString READERS = new HttpString("Cross-Origin-Resource-Policy");
 
     private Exchanges() {}
 
     /** Returns the first value of a header of the request, or the empty text. */
     static String header(HttpServerExchange exchange, HttpString name) {
         return Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst(name), "");
+    }
+
+    /** Tells browsers neither to guess the type of the response, nor to show it to pages of other sites. */
+    public static void addSecurityHeaders(HttpServerExchange exchange) {
+        exchange.getResponseHeaders().put(TYPE_OPTIONS, "nosniff").put(READERS, "same-origin");
     }
 
     /** Runs a task when request and response are complete, or their connection is closed. */

@@ -16,12 +16,15 @@ import io.raftlite.node.memory.MemoryPlan.Part;
 public record MemoryBudgets(ByteBudget requests, ByteBudget responses, ByteBudget uploads, ByteBudget downloads) {
     public static final String FULL = "too many large requests or responses are open";
 
+    /** The limit on concurrent uploads, and that on downloads: each uses a thread, and keeps a copy of the state. */
+    public static final int MAX_TRANSFERS = 8;
+
     public static MemoryBudgets ofHeap() {
         return new MemoryBudgets(
                 ByteBudget.within(MemoryPlan.ofProcess().bytes(Part.REQUESTS)),
                 ByteBudget.withOverdraft(MemoryPlan.ofProcess().bytes(Part.RESPONSES)),
-                new ByteBudget(FileTransfers.MAX),
-                new ByteBudget(FileTransfers.MAX));
+                new ByteBudget(MAX_TRANSFERS),
+                new ByteBudget(MAX_TRANSFERS));
     }
 
     /** Returns the budgets of one group; see {@link ByteBudget#part}. */

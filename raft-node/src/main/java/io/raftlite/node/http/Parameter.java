@@ -30,7 +30,8 @@ public enum Parameter {
     WAIT("wait", Type.DURATION),
     FROM("from", Type.NUMBER),
     /** Usually a header, which wins over the query. */
-    LAST_EVENT_ID(ServerSentEventStream.LAST_EVENT_ID, Type.TEXT),
+    /** Comes as a header: the id of the last event that a client has seen. */
+    LAST_EVENT_ID("Last-Event-ID", Type.TEXT),
     NODES("nodes", Type.TEXT),
     INDEX("index", Type.NUMBER),
     ID("id", Type.TEXT),

@@ -24,7 +24,7 @@ final class PlainProbeFilter implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
         if (!isProbe(exchange)) {
-            CrossSiteFilter.protect(exchange);
+            Exchanges.addSecurityHeaders(exchange);
             refusal.handleRequest(exchange);
             return;
         }

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Normalizes the path of a request. */
+/** The path of a request: as it was sent, normalized, and for the log. */
 public final class RequestPath {
     /** The paths after which the rest is one name. */
     private static final Pattern NAMES = Pattern.compile(ApiRoute.V1.replace("/", "/+")
@@ -25,6 +25,12 @@ public final class RequestPath {
         }
         int path = target.indexOf('/', target.indexOf("://") + 3);
         return path < 0 ? "/" : target.substring(path);
+    }
+
+    /** Returns the path without a key at its end, because the log must contain neither stored data nor ids of leases. */
+    static String forLog(HttpServerExchange exchange) {
+        String named = String.join("|", ApiRoute.KEY.prefix(), ApiRoute.LEASE.prefix(), ApiRoute.LOCK.prefix());
+        return exchange.getRequestPath().replaceFirst("(?s)^(" + named + ").*", "$1…");
     }
 
     /**

@@ -175,7 +175,7 @@ public final class WaitBudget {
     }
 
     private long nodeBytes(int percent) {
-        return bytesOf(Math.min(connections.limit(), AdmissionFilter.MAX_IN_FLIGHT), percent);
+        return bytesOf(Math.min(connections.limit(), ConnectionLimit.MAX_IN_FLIGHT), percent);
     }
 
     private long bytesOf(int count, int percent) {

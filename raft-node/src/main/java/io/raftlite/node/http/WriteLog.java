@@ -8,7 +8,10 @@ import org.slf4j.LoggerFactory;
  * has the level DEBUG, which {@code --log-writes} sets.
  */
 public final class WriteLog {
-    private static final Logger logger = LoggerFactory.getLogger(WriteLog.class);
+    /** Programs configure their audit log by this name, so it does not follow the class. */
+    public static final String LOGGER = "io.raftlite.node.http.WriteLog";
+
+    private static final Logger logger = LoggerFactory.getLogger(LOGGER);
     private static final int MAX_CHARACTERS = 10_000;
 
     private WriteLog() {}

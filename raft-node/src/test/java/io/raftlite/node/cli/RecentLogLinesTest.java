@@ -63,8 +63,8 @@ class RecentLogLinesTest {
     @Test
     void a_new_level_does_not_switch_off_the_audit_lines() {
         Logger program = (Logger) LoggerFactory.getLogger(LogbackSetup.PROGRAM_LOGGER);
-        Logger admin = (Logger) LoggerFactory.getLogger(AdminLog.class);
-        Logger denied = (Logger) LoggerFactory.getLogger(AccessDeniedLog.class);
+        Logger admin = (Logger) LoggerFactory.getLogger(AdminLog.LOGGER);
+        Logger denied = (Logger) LoggerFactory.getLogger(AccessDeniedLog.LOGGER);
         Level before = program.getLevel();
         try {
             lines.level("error");

@@ -6,7 +6,7 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.http.ApiDispatcher;
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.FileTransfers;
+import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Requester;
 import io.raftlite.node.http.Route;
@@ -102,7 +102,7 @@ class ApiTransferTest {
             for (int i = 0; i < 24; i++) {
                 ApiResponses.good(cluster.send("PUT", "/api/v1/kv/large" + i, "v".repeat(1_000_000)));
             }
-            for (int i = 0; i < FileTransfers.MAX; i++) {
+            for (int i = 0; i < MemoryBudgets.MAX_TRANSFERS; i++) {
                 readers.add(new RawRequest(port, "GET /api/v1/backup", 0));
                 assertThat(readers.get(i).head()).startsWith("HTTP/1.1 200 ");
             }
@@ -126,7 +126,7 @@ class ApiTransferTest {
         ExecutorService threads = Executors.newCachedThreadPool();
         List<RawRequest> senders = new ArrayList<>();
         try (OneNode cluster = OneNode.start()) {
-            for (int i = 0; i <= FileTransfers.MAX; i++) {
+            for (int i = 0; i <= MemoryBudgets.MAX_TRANSFERS; i++) {
                 senders.add(new RawRequest(cluster.node().config().port(), "POST /api/v1/restore", HUGE_BYTES));
             }
             // Which of them is one too many is not known.
