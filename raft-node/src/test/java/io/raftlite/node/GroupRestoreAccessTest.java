@@ -3,8 +3,8 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.access.TokenLine;
-import io.raftlite.node.http.AccessRights;
-import io.raftlite.node.http.TokenRole;
+import io.raftlite.node.route.AccessRights;
+import io.raftlite.node.route.TokenRole;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;

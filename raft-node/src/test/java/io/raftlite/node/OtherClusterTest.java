@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.RaftException;
-import io.raftlite.node.http.JsonTree;
+import io.raftlite.node.route.JsonTree;
 import io.raftlite.ports.LocalNodes;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;

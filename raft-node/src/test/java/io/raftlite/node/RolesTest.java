@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.raftlite.node.access.TokenLine;
-import io.raftlite.node.http.AccessRights;
+import io.raftlite.node.route.AccessRights;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.routes.RouteTable;

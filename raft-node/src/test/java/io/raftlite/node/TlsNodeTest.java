@@ -13,7 +13,7 @@ import io.raftlite.Envelope;
 import io.raftlite.NodeId;
 import io.raftlite.http.Security;
 import io.raftlite.http.codec.WireHeaders;
-import io.raftlite.node.http.AccessDeniedLog;
+import io.raftlite.node.route.AccessDeniedLog;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.ports.FreePorts;

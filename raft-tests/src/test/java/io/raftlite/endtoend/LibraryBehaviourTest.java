@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlite.common.BoundedJson;
 import io.raftlite.http.PlainHttp;
-import io.raftlite.node.http.JsonBody;
+import io.raftlite.node.route.JsonBody;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

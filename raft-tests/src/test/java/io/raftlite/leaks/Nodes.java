@@ -6,7 +6,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.access.TokenLine;
-import io.raftlite.node.http.AccessRights;
+import io.raftlite.node.route.AccessRights;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.ports.LocalNodes;
 import java.net.URI;

@@ -10,7 +10,7 @@ import io.raftlite.client.recipes.ReadWriteLock;
 import io.raftlite.client.recipes.Registration;
 import io.raftlite.client.recipes.Semaphore;
 import io.raftlite.node.access.TokenLine;
-import io.raftlite.node.http.AccessRights;
+import io.raftlite.node.route.AccessRights;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.net.URI;

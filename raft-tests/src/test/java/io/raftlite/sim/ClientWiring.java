@@ -2,11 +2,11 @@ package io.raftlite.sim;
 
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
-import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.StoreReplacement;
+import io.raftlite.node.port.ConnectionLimit;
 import io.raftlite.protocol.SessionWindow;
 import java.io.IOException;
 import java.io.InputStream;

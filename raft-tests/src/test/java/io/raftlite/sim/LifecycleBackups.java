@@ -4,7 +4,7 @@ import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.NodeId;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.node.http.Problem;
+import io.raftlite.node.route.Problem;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;

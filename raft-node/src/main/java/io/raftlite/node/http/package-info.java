@@ -1,12 +1,10 @@
 /**
- * Requests and responses of clients: routes, limits, problem documents, the web page. Knows neither the node nor its state
- * machine.
+ * The way of a request from the port to its route, and of the response back: filters, the dispatcher, forwarding, streams and the web page.
+ * Knows neither the node nor its state machine.
  *
- * <p>{@link HttpServer} accepts a connection, which waits at a {@link ConnectionGate}. {@link GroupRouter} picks the group of a request,
- * {@link AdmissionFilter} admits it, and {@link
- * ApiDispatcher} passes it as an {@link ApiRequest} to a {@link Route}, which returns an {@link ApiResponse} or a {@link Problem}.
- * {@link BatchConnection} is the fast path for batches. {@link ConnectionLimit}, {@link MemoryBudgets} and {@link
- * SlowClientMonitor} bound what clients can use, and {@link OverloadMonitor} counts the refusals.
+ * <p>{@link GroupRouter} picks the group of a request, {@link AdmissionFilter} admits it, and {@link ApiDispatcher} passes it to a route of {@code
+ * io.raftlite.node.route}. {@link BatchConnection} is the fast path for batches, and {@link RequestForwarder} passes a request on to another node.
+ * {@link SlowClientMonitor} closes the connection of a client that does not read.
  *
  * <p>Internal: it may change with every version.
  */

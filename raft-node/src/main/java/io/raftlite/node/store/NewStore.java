@@ -1,8 +1,8 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.api.ServedNode;
-import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.memory.StateMemory;
+import io.raftlite.node.route.MemoryBudgets;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.HttpHandler;
 import java.nio.file.Path;

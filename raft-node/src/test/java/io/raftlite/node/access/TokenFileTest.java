@@ -3,8 +3,8 @@ package io.raftlite.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlite.node.http.AccessRights;
-import io.raftlite.node.http.TokenRole;
+import io.raftlite.node.route.AccessRights;
+import io.raftlite.node.route.TokenRole;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,8 @@ package io.raftlite.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.port.ConnectionLimit;
+import io.raftlite.node.route.FixedContext;
 import io.undertow.server.handlers.ResponseCodeHandler;
 import java.net.URI;
 import java.util.List;
@@ -14,7 +16,7 @@ class AdmissionFilterTest {
         FixedContext context = new FixedContext();
         CrossSiteFilter guard = new CrossSiteFilter(URI.create("http://localhost:5000"), "localhost", List.of());
         AdmissionFilter admission =
-                new AdmissionFilter(guard, new ConnectionLimit(2), context, ResponseCodeHandler.HANDLE_404);
+                new AdmissionFilter(guard, ConnectionLimit.ofProcess(), context, ResponseCodeHandler.HANDLE_404);
         assertThat(admission.enter()).isTrue();
 
         context.remove();

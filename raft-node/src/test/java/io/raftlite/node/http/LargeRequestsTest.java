@@ -3,6 +3,12 @@ package io.raftlite.node.http;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.route.ApiResponse;
+import io.raftlite.node.route.FixedContext;
+import io.raftlite.node.route.MemoryBudgets;
+import io.raftlite.node.route.Permission;
+import io.raftlite.node.route.Requester;
+import io.raftlite.node.route.Route;
 import io.raftlite.ports.FreePorts;
 import io.undertow.Undertow;
 import java.net.URI;

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.api.MembershipView;
+import io.raftlite.node.port.ConnectionLimit;
+import io.raftlite.node.route.ApiResponse;
+import io.raftlite.node.route.Permission;
+import io.raftlite.node.route.Requester;
+import io.raftlite.node.route.Route;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.node.store.RawRequest;
 import io.raftlite.ports.FreePorts;
@@ -72,7 +77,7 @@ class SlowClientMonitorTest {
                 new SlowClientMonitor(Duration.ofMillis(300), 1));
         gate = new AdmissionFilter(
                 new CrossSiteFilter(cluster.node().config().advertise(), "localhost", List.of()),
-                new ConnectionLimit(100),
+                ConnectionLimit.ofProcess(),
                 members,
                 Requester.anybody(dispatcher));
         server = Undertow.builder()

@@ -7,7 +7,7 @@ import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.http.Security;
-import io.raftlite.node.http.HttpServer;
+import io.raftlite.node.port.HttpServer;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.time.Duration;

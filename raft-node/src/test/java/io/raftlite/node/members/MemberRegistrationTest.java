@@ -10,7 +10,7 @@ import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
 import io.raftlite.http.Security;
 import io.raftlite.node.calls.FakeCallContext;
-import io.raftlite.node.http.HttpServer;
+import io.raftlite.node.port.HttpServer;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;

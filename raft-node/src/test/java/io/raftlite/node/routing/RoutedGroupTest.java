@@ -8,7 +8,7 @@ import io.raftlite.RaftException;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.Security;
 import io.raftlite.node.api.ServedNode;
-import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.route.ApiResponse;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.raftlite.node.api.MembershipView;
-import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.Problem;
 import io.raftlite.node.kv.Load;
+import io.raftlite.node.route.ApiResponse;
+import io.raftlite.node.route.Problem;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

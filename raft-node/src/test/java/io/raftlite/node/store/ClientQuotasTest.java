@@ -2,9 +2,9 @@ package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.http.AccessRights;
-import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.Command;
+import io.raftlite.node.route.AccessRights;
+import io.raftlite.node.route.TokenRole;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;

@@ -3,8 +3,8 @@ package io.raftlite.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.http.ApiRequest;
-import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.route.ApiRequest;
+import io.raftlite.node.route.ApiResponse;
 import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,12 +3,12 @@ package io.raftlite.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.api.MembershipView;
-import io.raftlite.node.http.AccessRights;
-import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Listing;
+import io.raftlite.node.route.AccessRights;
+import io.raftlite.node.route.ApiResponse;
+import io.raftlite.node.route.TokenRole;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.raftlite.node.store;
 
-import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.route.MemoryBudgets;
 import io.raftlite.replica.Versions;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -4,7 +4,7 @@ import static io.raftlite.node.store.ApiResponses.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.http.ByteBudget;
-import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.route.ApiResponse;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.OutOfResourceErrors;
-import io.raftlite.node.http.Problem;
 import io.raftlite.node.kv.EquivalentCommands;
 import io.raftlite.node.kv.Load;
+import io.raftlite.node.route.Problem;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Step;
 import java.nio.ByteBuffer;

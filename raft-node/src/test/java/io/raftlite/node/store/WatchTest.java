@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.raftlite.node.http.ApiRequest;
-import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.EtagCondition;
-import io.raftlite.node.http.Parameter;
-import io.raftlite.node.http.Requester;
-import io.raftlite.node.http.Route;
+import io.raftlite.node.route.ApiRequest;
+import io.raftlite.node.route.ApiResponse;
+import io.raftlite.node.route.EtagCondition;
+import io.raftlite.node.route.Parameter;
+import io.raftlite.node.route.Requester;
+import io.raftlite.node.route.Route;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;

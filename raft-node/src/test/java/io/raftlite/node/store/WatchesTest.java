@@ -2,9 +2,9 @@ package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
+import io.raftlite.node.route.ApiResponse;
 import io.raftlite.replica.Applied;
 import io.undertow.Undertow;
 import io.undertow.util.SameThreadExecutor;

@@ -1,5 +1,0 @@
-/** The parts of the HTTP server as the simulator needs them. */
-@NullMarked
-package io.raftlite.node.http;
-
-import org.jspecify.annotations.NullMarked;
