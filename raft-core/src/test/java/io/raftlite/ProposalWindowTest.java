@@ -68,16 +68,43 @@ class ProposalWindowTest {
         assertThat(admits(LARGE)).isFalse();
     }
 
-    @Test
-    void the_whole_window_is_open_again_as_soon_as_the_old_commands_are_applied() {
+    @ParameterizedTest
+    @CsvSource({"0, 33", "2400, 33", "2500, 57"})
+    void large_commands_get_half_of_the_window_for_a_while_after_a_late_commit(long millis, int admitted) {
         fill();
         pass(1_500);
-        fill();
-
         leader.persistAll();
         storedBy(B, C);
 
+        pass(millis);
+
+        assertThat(fill()).isEqualTo(admitted);
+    }
+
+    @Test
+    void a_halved_window_that_stays_full_opens_again_if_no_commit_is_late() {
+        fill();
+        pass(1_500);
+
+        for (int roundTrip = 0; roundTrip < 4; roundTrip++) {
+            leader.persistAll();
+            storedBy(B, C);
+            fill();
+            pass(1_000);
+        }
+
+        leader.persistAll();
+        storedBy(B, C);
         assertThat(fill()).isEqualTo(57);
+    }
+
+    @Test
+    void a_batch_counts_as_large_if_any_of_its_commands_is() {
+        fill();
+
+        leader.propose(1_000, LARGE, "small");
+
+        assertThat(leader.failure(1_000)).isInstanceOf(RaftException.Overloaded.class);
     }
 
     @ParameterizedTest
