@@ -27,6 +27,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xnio.ChannelListeners;
 import org.xnio.IoUtils;
 import org.xnio.OptionMap;
@@ -68,6 +70,7 @@ class ConnectionGateTest {
                 ChannelListeners.<StreamConnection>openListenerAdapter(accepted::add),
                 OptionMap.EMPTY);
         var shared = new ConnectionGate.Port(
+                new AcceptPause(port),
                 admitted,
                 waiting,
                 MAX_SOCKETS,
@@ -154,19 +157,46 @@ class ConnectionGateTest {
         assertThat(callers.get(caller).getInputStream().read()).isNegative();
     }
 
-    @Test
-    void a_flood_beyond_the_slice_waits_for_the_next_poll_and_a_member_does_not() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"PUT", PROBE})
+    void a_flood_beyond_the_slice_waits_for_the_next_poll_even_if_it_is_urgent(String caller) throws Exception {
         List<StreamConnection> flood = new ArrayList<>();
         for (int i = 0; i < 2 * ConnectionGate.SLICE + 1; i++) {
-            flood.add(connect("PUT"));
+            flood.add(connect(caller));
         }
-        flood.add(connect(MEMBER));
 
         List<String> first = inOneRound(flood, () -> List.copyOf(served));
 
-        assertThat(first).hasSize(ConnectionGate.SLICE + 1).endsWith(MEMBER);
+        assertThat(first).hasSize(ConnectionGate.SLICE);
         awaitWaiting(0);
         assertThat(served).hasSameSizeAs(flood);
+    }
+
+    @Test
+    void the_port_accepts_nothing_until_a_thread_that_lags_has_polled() throws Exception {
+        StreamConnection late = connect("PUT");
+
+        boolean isAccepting = inOneRound(List.of(connect("PUT")), () -> {
+            nanos.addAndGet(ConnectionGate.TICK.toNanos());
+            gate.onAccepted(late);
+            return port.isAcceptResumed();
+        });
+
+        assertThat(isAccepting).isFalse();
+        assertThat(connect("PUT").isOpen()).isTrue();
+    }
+
+    @Test
+    void the_port_stays_paused_while_another_thread_lags() {
+        AcceptPause pause = new AcceptPause(port);
+        pause.setLagging(worker.getIoThread(), true);
+        pause.setLagging(Thread.currentThread(), true);
+
+        pause.setLagging(worker.getIoThread(), false);
+
+        assertThat(port.isAcceptResumed()).isFalse();
+        pause.setLagging(Thread.currentThread(), false);
+        assertThat(port.isAcceptResumed()).isTrue();
     }
 
     @Test

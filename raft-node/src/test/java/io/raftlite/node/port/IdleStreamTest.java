@@ -59,6 +59,10 @@ class IdleStreamTest {
     Path directory;
 
     private void start(boolean hasTls, int limit, Duration streamTimeout) throws Exception {
+        start(hasTls, new IdleConnectionCloser(limit, LONG, streamTimeout));
+    }
+
+    private void start(boolean hasTls, IdleConnectionCloser closer) throws Exception {
         CrossSiteFilter guard = new CrossSiteFilter(URI.create("http://localhost:" + port), "localhost", List.of());
         Route route = new Route(Permission.READ, "POST", PATH, request -> {
             asked.complete(null);
@@ -87,7 +91,7 @@ class IdleStreamTest {
                         false,
                         Duration.ofSeconds(5)),
                 new AdmissionFilter(guard, connections, new FixedContext(), Requester.anybody(counted)),
-                new IdleConnectionCloser(limit, LONG, streamTimeout));
+                closer);
     }
 
     private Tls tls() throws Exception {
@@ -159,6 +163,16 @@ class IdleStreamTest {
         try (Socket silent = open()) {
             assertThat(ends(silent)).isTrue();
             awaitOpenConnections(0);
+        }
+    }
+
+    @Test
+    void the_end_of_a_stream_is_left_to_the_stream_and_not_taken_for_an_idle_caller() throws Exception {
+        IdleConnectionCloser closer = new IdleConnectionCloser(10, LONG, LONG);
+        start(false, closer);
+
+        try (Socket stream = open()) {
+            assertThat(closer.isBetweenRequests(stream.getLocalSocketAddress())).isFalse();
         }
     }
 
