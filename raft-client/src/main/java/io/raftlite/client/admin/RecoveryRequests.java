@@ -71,14 +71,17 @@ public record RecoveryRequests(AdminRequests cluster) {
         nodes.forEach(node -> responses.put(node, send(node, body(lost))));
         List<Proposal> proposals = new ArrayList<>();
         List<RaftClientException> unaware = new ArrayList<>();
+        List<RaftClientException> unencrypted = new ArrayList<>();
         responses.forEach((node, response) -> {
             try {
                 proposals.add(new Proposal(node, await(response)));
             } catch (Refused refusal) {
-                if (!refusal.code().equals(UNKNOWN_NODE)) {
-                    throw refusal;
+                switch (refusal.code()) {
+                    case UNKNOWN_NODE -> unaware.add(refusal);
+                    // A node with TLS answers a probe at its former http:// address, but nothing else.
+                    case "not-encrypted" -> unencrypted.add(refusal);
+                    default -> throw refusal;
                 }
-                unaware.add(refusal);
             } catch (RaftClientException.InvalidCommand noPlan) {
                 // A node of release 1.3 withdraws no plan, nor does one that knows no survivor with a plan.
                 if (!lost.isEmpty()) {
@@ -91,7 +94,7 @@ public record RecoveryRequests(AdminRequests cluster) {
                 .filter(proposal ->
                         unaware.isEmpty() || !proposal.plan.survivors().isEmpty())
                 .max(Comparator.comparing(Proposal::plan, COMPLETENESS))
-                .orElseThrow(() -> unaware.get(0));
+                .orElseThrow(() -> (unaware.isEmpty() ? unencrypted : unaware).get(0));
     }
 
     /** Returns a number of the group whose members are the nodes: the catalog, or the only group. */
