@@ -39,7 +39,7 @@ public final class Tls {
     /** The ALPN name of the Java client's other connections. Only nodes of release 1.9 prefer those. */
     public static final String ALPN_CLIENT = "raft-lite-client";
 
-    /** Like {@link #ALPN_MEMBER}, for a connection that the Java client opens to renew leases, or to ask for a status. */
+    /** Like {@link #ALPN_MEMBER}, for a connection that the Java client opens to renew leases, or to ask a node about its load. */
     public static final String ALPN_URGENT = "raft-lite-renewal";
 
     private final TlsFiles files;

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.Future;
 import okhttp3.Call;
 import okhttp3.EventListener;
+import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks whether one call of OkHttp was sent, and why it has ended. It is the tag of the call's request. Thread-safe. */
@@ -84,9 +85,13 @@ final class CallState extends EventListener {
 
     @Override
     public void secureConnectStart(Call call) {
-        // An overloaded node must keep its locks, and must tell the operator that it is overloaded.
-        String path = call.request().url().encodedPath();
-        security.beforeHandshake(path.endsWith(ApiRoute.RENEW_LEASES.path()) || path.endsWith(ApiRoute.STATUS.path()));
+        // An overloaded node must keep its locks, and tell doctor about its load. Other requests for the status are not
+        // urgent: each slow
+        // query sends one, so they would crowd out the renewals.
+        HttpUrl url = call.request().url();
+        String path = url.encodedPath();
+        boolean asksForLoad = path.endsWith(ApiRoute.STATUS.path()) && url.queryParameter("load") != null;
+        security.beforeHandshake(path.endsWith(ApiRoute.RENEW_LEASES.path()) || asksForLoad);
     }
 
     @Override
