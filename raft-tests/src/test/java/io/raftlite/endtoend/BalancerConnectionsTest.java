@@ -1,6 +1,7 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftlite.ports.FreePorts;
 import io.undertow.Undertow;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
@@ -39,7 +41,7 @@ class BalancerConnectionsTest {
     private final AtomicInteger writes = new AtomicInteger();
 
     /** With its defaults, OkHttp repeats a request whose kept connection ends without a response. */
-    private final OkHttpClient http =
+    private OkHttpClient http =
             new OkHttpClient.Builder().readTimeout(RunningProcess.LIMIT).build();
 
     private volatile boolean dies;
@@ -110,5 +112,16 @@ class BalancerConnectionsTest {
         assertThat(List.of(write("POST"), write("PUT"))).containsOnly(502);
 
         assertThat(writes).hasValue(WRITES + 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"haproxy", "nginx"})
+    void a_client_of_http_2_is_turned_away_because_it_would_repeat_such_a_write(String program) throws Exception {
+        start(program);
+        http = http.newBuilder().protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE)).build();
+
+        assertThatIOException().isThrownBy(() -> write("POST"));
+
+        assertThat(writes).hasValue(0);
     }
 }
