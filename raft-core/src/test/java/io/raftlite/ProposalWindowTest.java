@@ -69,8 +69,8 @@ class ProposalWindowTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 33", "2400, 33", "2500, 57"})
-    void large_commands_get_half_of_the_window_for_a_while_after_a_late_commit(long millis, int admitted) {
+    @CsvSource({"0, 2", "2500, 33", "5000, 57"})
+    void after_a_late_commit_the_window_reopens_within_a_timeout(long millis, int admitted) {
         fill();
         pass(1_500);
         leader.persistAll();
@@ -82,11 +82,11 @@ class ProposalWindowTest {
     }
 
     @Test
-    void a_halved_window_that_stays_full_opens_again_if_no_commit_is_late() {
+    void a_window_that_stays_full_reopens_if_no_commit_is_late() {
         fill();
         pass(1_500);
 
-        for (int roundTrip = 0; roundTrip < 4; roundTrip++) {
+        for (int roundTrip = 0; roundTrip < 7; roundTrip++) {
             leader.persistAll();
             storedBy(B, C);
             fill();

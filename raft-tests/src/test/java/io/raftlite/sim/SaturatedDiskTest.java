@@ -87,7 +87,8 @@ class SaturatedDiskTest {
 
         cluster.servers().forEach(server -> server.storage().limitRate(FAST_RATE));
         leader.storage().limitRate(SLOW_RATE);
-        flood(cluster, leader, 8);
+        // The window takes five of these seconds to reopen, and only a long queue shows that the followers are faster.
+        flood(cluster, leader, 11);
 
         assertSuccessorServes(cluster, leader);
     }
