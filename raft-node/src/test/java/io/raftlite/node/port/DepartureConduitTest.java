@@ -21,6 +21,7 @@ class DepartureConduitTest {
     private final int port = FreePorts.next();
 
     /** Sends requests, ends the output as netcat does, and returns all that the server sends until it closes the connection. */
+    @SuppressWarnings("try") // The server works by being open.
     private String sendAndLeave(String requests, HttpHandler handler) throws IOException {
         var settings = new HttpServer.Settings("127.0.0.1", port, Optional.empty(), true, Duration.ofSeconds(5));
         try (HttpServer server = HttpServer.start(settings, handler);
@@ -28,9 +29,7 @@ class DepartureConduitTest {
             caller.setSoTimeout((int) WAIT.toMillis());
             caller.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
             caller.shutdownOutput();
-            String responses = new String(caller.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            server.closePort();
-            return responses;
+            return new String(caller.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         }
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** {@code TlsNodeTest} has the probes and refusals of a whole node. */
 class PlainProbeFilterTest {
     @Test
+    @SuppressWarnings("try") // The server works by being open.
     void a_token_that_was_sent_in_the_clear_does_not_reach_the_node() throws IOException {
         int port = FreePorts.next();
         var settings = new HttpServer.Settings("127.0.0.1", port, Optional.empty(), true, Duration.ofSeconds(5));
@@ -27,8 +28,6 @@ class PlainProbeFilterTest {
 
         try (HttpServer server = HttpServer.start(settings, new PlainProbeFilter(node));
                 Response response = PlainHttp.client().build().newCall(probe).execute()) {
-            server.closePort();
-
             assertThat(response.body().string()).isEqualTo("headers: 0");
         }
     }
