@@ -466,7 +466,7 @@ class TlsNodeTest {
 
     /** Sends a request without TLS, and returns all that the node sends until it closes the connection. */
     private String plain(String requestLine, String rest) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream()
                     .write((requestLine + " HTTP/1.1\r\nHost: localhost\r\n" + rest + "\r\n")

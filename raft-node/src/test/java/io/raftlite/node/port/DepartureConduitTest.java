@@ -6,6 +6,7 @@ import io.raftlite.ports.FreePorts;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ class DepartureConduitTest {
     private String sendAndLeave(String requests, HttpHandler handler) throws IOException {
         var settings = new HttpServer.Settings("127.0.0.1", port, Optional.empty(), true, Duration.ofSeconds(5));
         try (HttpServer server = HttpServer.start(settings, handler);
-                Socket caller = new Socket("127.0.0.1", port)) {
+                Socket caller = new Socket(InetAddress.getLoopbackAddress(), port)) {
             caller.setSoTimeout((int) WAIT.toMillis());
             caller.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
             caller.shutdownOutput();
