@@ -86,8 +86,7 @@ final class CallState extends EventListener {
     @Override
     public void secureConnectStart(Call call) {
         // An overloaded node must keep its locks, and tell doctor about its load. Other requests for the status are not
-        // urgent: each slow
-        // query sends one, so they would crowd out the renewals.
+        // urgent: each slow query sends one, so they would crowd out the renewals.
         HttpUrl url = call.request().url();
         String path = url.encodedPath();
         boolean asksForLoad = path.endsWith(ApiRoute.STATUS.path()) && url.queryParameter("load") != null;
