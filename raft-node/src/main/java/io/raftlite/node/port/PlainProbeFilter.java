@@ -1,19 +1,15 @@
 package io.raftlite.node.port;
 
 import io.raftlite.http.EncryptedOnly;
-import io.raftlite.protocol.ApiRoute;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Methods;
-import java.util.Set;
 
 /**
  * Handles the plain requests on a port with TLS: it lets health probes pass, and refuses all others. A probe then needs no handshake,
  * for which an overloaded node has no time.
  */
 final class PlainProbeFilter implements HttpHandler {
-    private static final Set<String> PATHS = Set.of(ApiRoute.LIVENESS.path(), ApiRoute.READINESS.path());
-
     private final HttpHandler refusal = new EncryptedOnly();
     private final HttpHandler next;
 
@@ -37,7 +33,7 @@ final class PlainProbeFilter implements HttpHandler {
     /** A connection of HTTP/2 would stay open after the probe, and one with a body until that has arrived. */
     private static boolean isProbe(HttpServerExchange exchange) {
         return exchange.getRequestMethod().equals(Methods.GET)
-                && PATHS.contains(exchange.getRequestURI())
+                && Exchanges.HEALTH_PATHS.contains(exchange.getRequestURI())
                 && !ConnectionLimit.isStream(exchange)
                 && exchange.isRequestComplete();
     }
