@@ -71,6 +71,23 @@ class WithoutLinksTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"403, refuses to upgrade the connection", "502, it responds with status 502"})
+    void a_group_needs_links_and_names_a_proxy_that_refuses_them(int status, String reason) {
+        try (TestNode c = TestNode.inGroup("C", NodeId.NONE);
+                TestNode d = TestNode.inGroup("D", NodeId.NONE)) {
+            c.join(d);
+            d.join(c);
+            Links.PATHS.forEach(path -> d.port.serve(path, exchange -> exchange.setStatusCode(status)));
+
+            c.send(heartbeat(c, d, 1));
+
+            Await.until("a refusal has come", () -> !c.peer().lastRefusal().isEmpty());
+            assertThat(c.peer().lastRefusal()).contains(reason);
+            assertThat(c.peer().refusalCode()).isEqualTo("not-a-node");
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"Connection, close", "X-Forwarded-For, 127.0.0.1"})
     void the_end_of_a_connection_of_a_proxy_is_no_disconnect(String header, String value) throws InterruptedException {
         refuseLinks(426);

@@ -10,6 +10,8 @@ import java.util.Map;
 
 /** Says why empty founders bootstrap no cluster. Founders with the same reason share a finding. */
 final class BootstrapFindings {
+    /** The code of a refusal that comes from a proxy or another server at a member's address. */
+    private static final String NOT_A_NODE = "not-a-node";
 
     private BootstrapFindings() {}
 
@@ -23,11 +25,14 @@ final class BootstrapFindings {
                     .forEach(condition -> waiting.computeIfAbsent(condition, first -> new ArrayList<>())
                             .add(report.name()));
         }
+        boolean isIntercepted = reports.stream()
+                .flatMap(report -> report.response().members().stream())
+                .anyMatch(member -> member.refusalCode().equals(NOT_A_NODE));
         List<Finding> findings = new ArrayList<>();
         waiting.forEach((condition, names) -> {
             String nodes = String.join(" and ", names);
             String what = "no cluster is bootstrapped at " + nodes + ", because " + condition.detail();
-            findings.add(new Finding(isProblem, what, advice(condition, names.get(0))));
+            findings.add(new Finding(isProblem, what, advice(condition, names.get(0), isIntercepted)));
         });
         return findings;
     }
@@ -42,9 +47,13 @@ final class BootstrapFindings {
                 .orElse("");
     }
 
-    private static String advice(Condition condition, String node) {
-        return condition.is(ConditionCode.FOUNDER_MISSING)
-                ? "start every founder, on a new directory if its disk is lost"
-                : "start the members that have the data, if they are down; the log of " + node + " has the other ways";
+    private static String advice(Condition condition, String node, boolean isIntercepted) {
+        if (!condition.is(ConditionCode.FOUNDER_MISSING)) {
+            return "start the members that have the data, if they are down; the log of " + node + " has the other ways";
+        }
+        return isIntercepted
+                ? "a proxy or another server responds in place of a founder: check that every founder runs at its address,"
+                        + " and that a proxy or a sidecar before it forwards TCP"
+                : "start every founder, on a new directory if its disk is lost";
     }
 }
