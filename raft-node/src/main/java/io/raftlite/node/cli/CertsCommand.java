@@ -48,7 +48,8 @@ final class CertsCommand {
                 "certs --out certs A=localhost B=localhost C=localhost client",
                 "Creates certificates for a trial of TLS: a CA, and files for each node and client.",
                 "ID=HOST is a node and the host of its address; a name alone is a client.",
-                "ID=HOST,OTHER also has another name of the node, such as that of a load balancer.");
+                "ID=HOST,OTHER also has another name of the node, such as that of a load balancer.",
+                "NAME=*.DOMAIN is one certificate for all nodes directly below a domain, such as the pods of a StatefulSet.");
         spec.addOption(CommandSpecs.required(
                 "--out", Path.class, "DIR", "the directory for the files; an existing CA is reused"));
         spec.addPositional(PositionalParamSpec.builder()
@@ -85,7 +86,8 @@ final class CertsCommand {
         } catch (IOException failure) {
             throw new NodeException("cannot write to " + directory + ": " + failure.getMessage(), failure);
         }
-        hosts.values().removeIf(List::isEmpty);
+        // Neither a client nor a wildcard is one node that a command could start.
+        hosts.values().removeIf(own -> own.isEmpty() || own.get(0).startsWith("*"));
         commands(directory, hosts, isCreated).forEach(out::println);
         return CommandLine.ExitCode.OK;
     }
@@ -106,7 +108,7 @@ final class CertsCommand {
             if (!Platform.fileName(name).equals(name)) {
                 throw new IllegalArgumentException("'" + name + "' cannot be the name of a file here: choose another");
             }
-            if (!own.stream().allMatch(host -> host.matches("[A-Za-z0-9.-]+|[0-9a-fA-F:]+"))) {
+            if (!own.stream().allMatch(host -> host.matches("(\\*\\.)?[A-Za-z0-9.-]+|[0-9a-fA-F:]+"))) {
                 throw new IllegalArgumentException(
                         "'" + word + "' has no host: write a node as ID=HOST, such as A=10.0.0.1");
             }

@@ -71,6 +71,14 @@ class CertsCommandTest {
     }
 
     @Test
+    void one_certificate_can_name_all_pods_of_a_domain() throws Exception {
+        X509Certificate pods = issue(directory, "pods=*.nodes.shop.svc,raft").get(0);
+
+        assertThat(pods.getSubjectAlternativeNames())
+                .containsExactly(List.of(2, "*.nodes.shop.svc"), List.of(2, "raft"));
+    }
+
+    @Test
     void the_printed_command_accepts_the_other_names() {
         StringWriter text = new StringWriter();
         PrintWriter lines = new PrintWriter(text);
