@@ -17,7 +17,7 @@ x-settings: &settings
   RAFT_BOOTSTRAP: all
   # For raft-client in the containers.
   RAFT_ENDPOINTS: http://a:5000,http://b:5000,http://c:5000
-  JAVA_OPTS: -Xmx256m
+  RAFT_NODE_JAVA_OPTS: -Xmx256m
 
 services:
   a:

@@ -188,6 +188,33 @@ class LauncherTest {
     }
 
     @Test
+    void only_a_node_gets_its_own_options_and_those_for_all_programs_win() throws Exception {
+        jar();
+        Path script = script();
+        Map<String, String> own = Map.of("RAFT_NODE_JAVA_OPTS", "-Xmx1g -XX:+PrintCommandLineFlags");
+        Map<String, String> both = new HashMap<>(own);
+        both.put("JAVA_OPTS", "-Xmx128m");
+
+        assertThat(output(own, "sh", script.toString(), "--id=A", "--print-config"))
+                .contains("MaxHeapSize=1073741824", "+UseG1GC")
+                .doesNotContain("unknown environment variable");
+        assertThat(output(both, "sh", script.toString(), "--id=A", "--print-config"))
+                .contains("MaxHeapSize=134217728", "+UseSerialGC");
+        assertThat(output(own, "sh", script.toString(), "token", "--name=ops", "--role=admin"))
+                .startsWith("raft_");
+        assertThat(output(
+                        own, Jars.root().resolve("raft-client/bin/raft-client").toString(), "--version"))
+                .doesNotContain("MaxHeapSize");
+    }
+
+    private String output(Map<String, String> environment, String... command) throws InterruptedException {
+        try (RunningProcess process = start(List.of(command), environment)) {
+            assertThat(process.awaitExit(LIMIT)).as(process::text).isZero();
+            return process.text();
+        }
+    }
+
+    @Test
     void what_is_missing_is_named() throws Exception {
         Path script = script();
         StringBuilder output = new StringBuilder();

@@ -17,8 +17,8 @@ final class Settings {
     private static final Set<String> CLIENT_VARIABLES =
             Set.of("RAFT_ENDPOINTS", "RAFT_ONLY_ENDPOINTS", "RAFT_GROUP", "RAFT_STRICT", "RAFT_TOKEN_FILE");
 
-    /** By custom, this variable names the directory of an installation. */
-    private static final String HOME_VARIABLE = "RAFT_HOME";
+    /** Variables that are no settings: by custom, the directory of an installation; and the options that the start script gives Java. */
+    private static final Set<String> OTHER_VARIABLES = Set.of("RAFT_HOME", "RAFT_NODE_JAVA_OPTS");
 
     private static final String FLAG = "flag";
     private static final String DEFAULT = "default";
@@ -72,7 +72,7 @@ final class Settings {
         ours.entrySet()
                 .removeIf(variable -> !variable.getKey().startsWith("RAFT_")
                         || CLIENT_VARIABLES.contains(variable.getKey())
-                        || variable.getKey().equals(HOME_VARIABLE)
+                        || OTHER_VARIABLES.contains(variable.getKey())
                         || SERVICE_VARIABLE.matcher(variable.getKey()).matches()
                         || SERVICE_PORT_VARIABLE.matcher(variable.toString()).matches());
         List<String> known =
