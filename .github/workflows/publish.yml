@@ -22,13 +22,47 @@ jobs:
           java-version: "17"
       - run: mvn -B -ntp verify
       - run: .ci/assets "${GITHUB_REF_NAME#v}"
-      - run: >
-          gh release create "$GITHUB_REF_NAME" target/assets/* --verify-tag --title "Raft Lite ${GITHUB_REF_NAME#v}"
-          --notes "[What has changed, and how to upgrade]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/raft-node/docs/reference/upgrading.md)"
+      - run: |
+          version=${GITHUB_REF_NAME#v}
+          registry=ghcr.io/${GITHUB_REPOSITORY,,}
+          gh release create "$GITHUB_REF_NAME" target/assets/* --verify-tag --title "Raft Lite $version" --notes "
+          [What has changed, and how to upgrade]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/raft-node/docs/reference/upgrading.md)
+
+          The image is \`$registry:$version\`. For Kubernetes: \`helm install raft-lite oci://$registry/charts/raft-lite --version $version\`"
         env:
           GH_TOKEN: ${{ github.token }}
 
-  # A job of its own can be run again alone: the other one would fail, because the release exists.
+  # A job of its own can be run again alone: the first one would fail, because the release exists.
+  containers:
+    needs: publish
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
+      - uses: azure/setup-helm@v4
+      - name: Publish the image and the chart
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          registry=ghcr.io/${GITHUB_REPOSITORY,,}
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          # The image has the archive of the release, not that of a second build.
+          gh release download "$GITHUB_REF_NAME" --pattern "raft-lite-$version.tar.gz" --dir target/image
+          docker buildx build --platform linux/amd64,linux/arm64 --build-arg "VERSION=$version" --tag "$registry:$version" \
+              --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+              --file raft-node/deploy/Dockerfile --push target/image
+          .ci/chart "$registry" "$version"
+          helm push "target/raft-lite-$version.tgz" "oci://$registry/charts"
+
   central:
     needs: publish
     runs-on: ubuntu-latest

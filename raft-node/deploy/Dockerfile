@@ -6,6 +6,9 @@
 # Behind a load balancer, add --env RAFT_DRAIN=5s. The image has no drain time, because an image cannot set a stop timeout,
 # and without one, Docker kills a node after ten seconds.
 FROM eclipse-temurin:17-jre-jammy
+# For raft-backup and raft-rollout. A node runs neither program.
+COPY --from=docker.io/rclone/rclone:1.74.2 /usr/local/bin/rclone /usr/local/bin/
+COPY --from=registry.k8s.io/kubectl:v1.34.1 /bin/kubectl /usr/local/bin/
 # After an upgrade, the directory may also have the archives of earlier versions.
 ARG VERSION=1.10.0-SNAPSHOT
 ADD raft-lite-${VERSION}.tar.gz /tmp/raft-lite/

@@ -1,10 +1,17 @@
 # The volume for the daily backups of all nodes, and a job that verifies them. kustomization.yaml applies this file.
+# The chart in this directory renders the rest of this file, from kubernetes-values.yaml.
+---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: raft-lite-backups
+  labels:
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
+  annotations:
+    helm.sh/resource-policy: keep
 spec:
-  # Add a storageClassName if the default class cannot be shared, or would be lost with the volumes of the nodes.
+  # The storage class must be one that can be shared, and that would not be lost with the volumes of the nodes.
   accessModes:
     - ReadWriteMany
   resources:
@@ -16,6 +23,9 @@ apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: raft-lite-verify-backups
+  labels:
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
 spec:
   schedule: "17 6 * * *"
   concurrencyPolicy: Forbid
@@ -27,29 +37,42 @@ spec:
       template:
         spec:
           restartPolicy: Never
-          enableServiceLinks: false
           automountServiceAccountToken: false
+          enableServiceLinks: false
           securityContext:
             runAsNonRoot: true
             runAsUser: 10001
             runAsGroup: 10001
+            fsGroup: 10001
+            fsGroupChangePolicy: OnRootMismatch
             seccompProfile:
               type: RuntimeDefault
           containers:
             - name: verify
-              image: raft-lite:latest
+              image: "raft-lite:latest"
               imagePullPolicy: IfNotPresent
-              command: [raft-client, backup, --verify, --max-age, 2d, /backups]
               securityContext:
                 allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
                 capabilities:
                   drop:
                     - ALL
+              resources:
+                requests:
+                  cpu: 0
+                  memory: 128Mi
+                limits:
+                  memory: 1280Mi
+              command: [raft-client, backup, --verify, --max-age, 2d, /backups]
               volumeMounts:
+                - name: tmp
+                  mountPath: /tmp
                 - name: backups
                   mountPath: /backups
                   readOnly: true
           volumes:
+            - name: tmp
+              emptyDir: {}
             - name: backups
               persistentVolumeClaim:
                 claimName: raft-lite-backups

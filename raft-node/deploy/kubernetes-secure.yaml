@@ -1,53 +1,241 @@
-# What TLS, tokens and backups change in kubernetes.yaml. This is a patch, which kustomization.yaml applies.
+# The nodes of kubernetes.yaml, with TLS, tokens and backups. kustomization.yaml applies this file instead of that one.
+# The chart in this directory renders the rest of this file, from kubernetes-values.yaml.
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: raft-lite-nodes
+  labels:
+    app: raft-lite
+    app.kubernetes.io/component: nodes
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
+spec:
+  # The name of each node, for the other nodes. They must find each other before they are ready.
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app: raft-lite
+  ports:
+    # Nodes upgrade their connections to a protocol of their own, which a service mesh refuses on a port for HTTP.
+    - name: tcp-raft
+      appProtocol: tcp
+      port: 5000
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: raft-lite
+  labels:
+    app: raft-lite
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
+spec:
+  selector:
+    app: raft-lite
+  ports:
+    - name: tcp-raft
+      appProtocol: tcp
+      port: 5000
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: raft-lite
+  labels:
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: raft-lite
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: raft-lite
+  labels:
+    app: raft-lite
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
 spec:
+  serviceName: raft-lite-nodes
+  replicas: 3
+  # A node is ready when there is a leader, and the first election takes all three nodes.
+  podManagementPolicy: Parallel
+  # With Parallel, a RollingUpdate may stop pod 2 while pod 0 is down. So raft-rollout restarts the pods instead.
+  updateStrategy:
+    type: OnDelete
+  selector:
+    matchLabels:
+      app: raft-lite
   template:
+    metadata:
+      labels:
+        app: raft-lite
+        app.kubernetes.io/name: raft-lite
+        app.kubernetes.io/instance: "raft-lite"
     spec:
+      # The time of RAFT_DRAIN, 30 seconds to stop, and 85 for the preStop hook.
+      terminationGracePeriodSeconds: 120
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          # Two nodes on one machine would fail together, and be a majority.
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: raft-lite
+      # The spread over zones is only preferred, because not every machine has the label.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: raft-lite
       containers:
         - name: node
+          image: "raft-lite:latest"
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
+          command: [raft-pod, start, "https://raft-lite:5000"]
+          lifecycle:
+            preStop:
+              exec:
+                command: [raft-pod, stop]
           env:
-            # Repeated, because these variables come before the others, and refer to this one.
             - name: RAFT_ID
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: RAFT_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: RAFT_CLUSTER
+              value: "raft"
+            # The pods of a cluster that began with release 1.9 leave the namespace out of these names; see raft-pod.
             - name: RAFT_ADVERTISE
-              value: https://$(RAFT_ID).raft-lite-nodes:5000
+              value: https://$(RAFT_ID).raft-lite-nodes.$(NAMESPACE).svc:5000
             - name: RAFT_PEERS
               value: >-
-                raft-lite-0=https://raft-lite-0.raft-lite-nodes:5000,
-                raft-lite-1=https://raft-lite-1.raft-lite-nodes:5000,
-                raft-lite-2=https://raft-lite-2.raft-lite-nodes:5000
+                raft-lite-0=https://raft-lite-0.raft-lite-nodes.$(NAMESPACE).svc:5000,
+                raft-lite-1=https://raft-lite-1.raft-lite-nodes.$(NAMESPACE).svc:5000,
+                raft-lite-2=https://raft-lite-2.raft-lite-nodes.$(NAMESPACE).svc:5000
+            # No cluster is bootstrapped while one of these three has data, or does not respond. raft-pod relies on that.
+            - name: RAFT_BOOTSTRAP
+              value: all
+            - name: RAFT_HOSTS
+              value: >-
+                raft-lite,
+                raft-lite.$(NAMESPACE),
+                raft-lite.$(NAMESPACE).svc,
+                raft-lite.$(NAMESPACE).svc.cluster.local,
+                $(RAFT_ID).raft-lite-nodes,
+                $(RAFT_ID).raft-lite-nodes.$(NAMESPACE).svc
+            - name: RAFT_NODE_JAVA_OPTS
+              value: "-Xmx768m"
             - name: RAFT_TLS_CERT
               value: /etc/raft-lite/$(RAFT_ID).pem
             - name: RAFT_TLS_KEY
               value: /etc/raft-lite/$(RAFT_ID).key
             - name: RAFT_TLS_CA
               value: /etc/raft-lite/ca.pem
+            - name: RAFT_TOKEN_FILE
+              value: /etc/raft-lite/ops.token
+            # For raft-client in the pod. No certificate names localhost.
+            - name: RAFT_ENDPOINTS
+              value: https://$(RAFT_ID).raft-lite-nodes:5000
             - name: RAFT_TOKENS
               value: /etc/raft-lite/tokens.txt
             - name: RAFT_BACKUPS
               value: /backups
-            # For raft-client in the pod. No certificate names localhost.
-            - name: RAFT_ENDPOINTS
-              value: $(RAFT_ADVERTISE)
-            - name: RAFT_TOKEN_FILE
-              value: /etc/raft-lite/ops.token
+            - name: RAFT_DRAIN
+              value: "5s"
+          ports:
+            - name: tcp-raft
+              containerPort: 5000
+          # The disruption budget counts the pod as ready only after it has caught up in all groups with a leader. It may wait
+          # a day for that, because a restart does not help a node that lacks a majority.
+          startupProbe:
+            httpGet:
+              path: /readyz?all&skipLeaderless
+              port: tcp-raft
+            periodSeconds: 2
+            # The node may ask the others, and waits three seconds for one that is down.
+            timeoutSeconds: 10
+            failureThreshold: 43200
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: tcp-raft
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: tcp-raft
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 2
+          resources:
+            limits:
+              memory: 1280Mi
+            requests:
+              cpu: 250m
+              memory: 1Gi
           volumeMounts:
-            - name: secret
+            - name: data
+              mountPath: /data
+            - name: tmp
+              mountPath: /tmp
+            - name: secrets
               mountPath: /etc/raft-lite
               readOnly: true
             - name: backups
               mountPath: /backups
       volumes:
-        - name: secret
-          secret:
-            secretName: raft-lite
+        - name: tmp
+          emptyDir: {}
+        - name: secrets
+          projected:
             # 0440: the group of the pod may read.
             defaultMode: 288
+            sources:
+              - secret:
+                  name: "raft-lite"
         - name: backups
           persistentVolumeClaim:
             claimName: raft-lite-backups
+  # Kubernetes keeps these claims when the StatefulSet is scaled down or deleted.
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 10Gi

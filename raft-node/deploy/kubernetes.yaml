@@ -1,19 +1,20 @@
-# Three nodes on three machines: kubectl apply -f kubernetes.yaml
+# Three nodes on three machines, for those without Helm: kubectl apply -f kubernetes.yaml
 # Programs in the same namespace reach them at http://raft-lite:5000
-# These nodes have no TLS, tokens or backups: kustomization.yaml adds them.
-# After a change of the image or a setting, apply the file again; with "apply -k" if you have used that, or TLS and tokens
-# are gone. Then restart the pods, each only while all members are up:
-#   for pod in $(kubectl get pods -l app=raft-lite -o name); do
-#       kubectl exec "$pod" -- sh -c 'raft-client health --all --wait 10m && touch /tmp/restarts' && kubectl delete "$pod" || break
-#   done
-# For groups, add RAFT_GROUPS with the value "true" to env before the first start. Then run "raft-client groups rebalance --yes"
-# after scaling up. docs/reference/kubernetes.md says how to scale down, and what to do if a machine or a majority is lost.
+# These nodes have no TLS, tokens or backups; kustomization.yaml has the form with them.
+# After a change of the image or a setting, apply the file again, and run: raft-rollout restart raft-lite
+# For groups, add RAFT_GROUPS with the value "true" to env before the first start.
+# docs/reference/kubernetes.md says how to scale, and what to do if a machine or a majority is lost.
+# The chart in this directory renders the rest of this file.
+---
 apiVersion: v1
 kind: Service
 metadata:
   name: raft-lite-nodes
   labels:
     app: raft-lite
+    app.kubernetes.io/component: nodes
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
 spec:
   # The name of each node, for the other nodes. They must find each other before they are ready.
   clusterIP: None
@@ -21,7 +22,9 @@ spec:
   selector:
     app: raft-lite
   ports:
-    - name: http
+    # Nodes upgrade their connections to a protocol of their own, which a service mesh refuses on a port for HTTP.
+    - name: tcp-raft
+      appProtocol: tcp
       port: 5000
 ---
 apiVersion: v1
@@ -30,17 +33,23 @@ metadata:
   name: raft-lite
   labels:
     app: raft-lite
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
 spec:
   selector:
     app: raft-lite
   ports:
-    - name: http
+    - name: tcp-raft
+      appProtocol: tcp
       port: 5000
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: raft-lite
+  labels:
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
 spec:
   maxUnavailable: 1
   selector:
@@ -53,12 +62,14 @@ metadata:
   name: raft-lite
   labels:
     app: raft-lite
+    app.kubernetes.io/name: raft-lite
+    app.kubernetes.io/instance: "raft-lite"
 spec:
   serviceName: raft-lite-nodes
   replicas: 3
   # A node is ready when there is a leader, and the first election takes all three nodes.
   podManagementPolicy: Parallel
-  # With Parallel, a RollingUpdate may stop pod 2 while pod 0 is down, and it ignores the disruption budget.
+  # With Parallel, a RollingUpdate may stop pod 2 while pod 0 is down. So raft-rollout restarts the pods instead.
   updateStrategy:
     type: OnDelete
   selector:
@@ -68,11 +79,13 @@ spec:
     metadata:
       labels:
         app: raft-lite
+        app.kubernetes.io/name: raft-lite
+        app.kubernetes.io/instance: "raft-lite"
     spec:
       # The time of RAFT_DRAIN, 30 seconds to stop, and 85 for the preStop hook.
       terminationGracePeriodSeconds: 120
-      enableServiceLinks: false
       automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -89,7 +102,7 @@ spec:
               labelSelector:
                 matchLabels:
                   app: raft-lite
-      # The spread is only preferred. If all machines have the zone label, enforce it with DoNotSchedule.
+      # The spread over zones is only preferred, because not every machine has the label.
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -99,123 +112,66 @@ spec:
               app: raft-lite
       containers:
         - name: node
-          image: raft-lite:latest
+          image: "raft-lite:latest"
           imagePullPolicy: IfNotPresent
-          command:
-            - sh
-            - -c
-            - |
-              # The first process of a container ignores SIGTERM unless it handles it.
-              trap 'exit 0' TERM
-              # Before Kubernetes 1.35, a pod has no label with its zone.
-              if [ -z "$RAFT_ZONE" ] && [ -f /data/zone ]; then
-                  RAFT_ZONE=$(cat /data/zone)
-                  export RAFT_ZONE
-              fi
-              service=${RAFT_ADVERTISE%%:*}://raft-lite:5000
-              # The first three nodes bootstrap the cluster. Later ones join it, and join it again if they have left.
-              case $RAFT_ID in
-                  *-[0-2])
-                      # A cluster that serves has heard from all three, so a founder on an empty volume is not late: it joins.
-                      # With groups, the catalog stands for the cluster, because another group may have lost its quorum.
-                      # With TLS and a share of a processor, the client needs some seconds.
-                      group=
-                      [ "$RAFT_GROUPS" != true ] || group=_catalog
-                      if [ ! -d "${RAFT_DATA:?}" ] &&
-                          RAFT_ENDPOINTS=$service RAFT_GROUP=$group raft-client health --wait 8s --timeout 8s >/dev/null 2>&1; then
-                          touch /data/joined
-                      fi
-                      [ -f /data/joined ] || exec raft-node
-                      ;;
-              esac
-              unset RAFT_PEERS
-              export RAFT_JOIN=$service
-              rejoin() {
-                  export RAFT_ENDPOINTS=$RAFT_JOIN RAFT_GROUP=$1
-                  until raft-client members | grep "^$RAFT_ID " ||
-                      raft-client members add "$RAFT_ID" --url "$RAFT_ADVERTISE"; do
-                      sleep 1
-                  done
-                  rm -f /data/left
-              }
-              # Only a pod that has left by its own hook returns. One that an operator has removed stays out.
-              if [ -f /data/left ] && [ -d "$RAFT_DATA/groups" ]; then
-                  rejoin _catalog &
-              elif [ -f /data/left ]; then
-                  rejoin &
-              fi
-              exec raft-node
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
+          command: [raft-pod, start, "http://raft-lite:5000"]
           lifecycle:
             preStop:
               exec:
-                command:
-                  - sh
-                  - -c
-                  - |
-                    # This pod may never come back, so it gives up its vote.
-                    case $RAFT_ID in
-                        *-[0-2]) exit ;;
-                    esac
-                    # With groups, it stays: a removal would take it out of each of them, and delete its data.
-                    # In a rolling restart too: a removed node fails the requests on its open connections.
-                    if [ -d "${RAFT_DATA:?}/groups" ] || [ -n "$(find /tmp/restarts -mmin -1 2>/dev/null)" ]; then
-                        exit 0
-                    fi
-                    touch /data/left
-                    # Another node may leave at the same time, and changes are made one by one.
-                    # With TLS and a share of a processor, the client needs many seconds.
-                    end=$(($(date +%s) + 55))
-                    for attempt in 1 2 3 4 5; do
-                        timeout 25 raft-client members remove "$RAFT_ID" --yes --timeout 20s && exit
-                        [ "$(date +%s)" -lt "$end" ] || break
-                        sleep 1
-                    done
-                    # Kubernetes reports this as the event FailedPreStopHook.
-                    echo "$RAFT_ID still has its vote; if it stays away, run: raft-client members remove $RAFT_ID" >&2
-                    exit 1
+                command: [raft-pod, stop]
           env:
             - name: RAFT_ID
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            - name: RAFT_ZONE
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
-            - name: RAFT_ADVERTISE
-              value: http://$(RAFT_ID).raft-lite-nodes:5000
-            - name: RAFT_PEERS
-              value: >-
-                raft-lite-0=http://raft-lite-0.raft-lite-nodes:5000,
-                raft-lite-1=http://raft-lite-1.raft-lite-nodes:5000,
-                raft-lite-2=http://raft-lite-2.raft-lite-nodes:5000
-            # No cluster is bootstrapped while one of these three has data, or does not respond. The script relies on that.
-            - name: RAFT_BOOTSTRAP
-              value: all
-            # The names of the second service, also for programs in other namespaces.
             - name: NAMESPACE
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: RAFT_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: RAFT_CLUSTER
+              value: "raft"
+            # The pods of a cluster that began with release 1.9 leave the namespace out of these names; see raft-pod.
+            - name: RAFT_ADVERTISE
+              value: http://$(RAFT_ID).raft-lite-nodes.$(NAMESPACE).svc:5000
+            - name: RAFT_PEERS
+              value: >-
+                raft-lite-0=http://raft-lite-0.raft-lite-nodes.$(NAMESPACE).svc:5000,
+                raft-lite-1=http://raft-lite-1.raft-lite-nodes.$(NAMESPACE).svc:5000,
+                raft-lite-2=http://raft-lite-2.raft-lite-nodes.$(NAMESPACE).svc:5000
+            # No cluster is bootstrapped while one of these three has data, or does not respond. raft-pod relies on that.
+            - name: RAFT_BOOTSTRAP
+              value: all
             - name: RAFT_HOSTS
               value: >-
                 raft-lite,
                 raft-lite.$(NAMESPACE),
                 raft-lite.$(NAMESPACE).svc,
-                raft-lite.$(NAMESPACE).svc.cluster.local
+                raft-lite.$(NAMESPACE).svc.cluster.local,
+                $(RAFT_ID).raft-lite-nodes,
+                $(RAFT_ID).raft-lite-nodes.$(NAMESPACE).svc
+            - name: RAFT_NODE_JAVA_OPTS
+              value: "-Xmx768m"
             - name: RAFT_DRAIN
-              value: 5s
-            - name: JAVA_OPTS
-              value: -Xmx768m
+              value: "5s"
           ports:
-            - name: http
+            - name: tcp-raft
               containerPort: 5000
           # The disruption budget counts the pod as ready only after it has caught up in all groups with a leader. It may wait
           # a day for that, because a restart does not help a node that lacks a majority.
           startupProbe:
             httpGet:
               path: /readyz?all&skipLeaderless
-              port: http
+              port: tcp-raft
             periodSeconds: 2
             # The node may ask the others, and waits three seconds for one that is down.
             timeoutSeconds: 10
@@ -223,38 +179,32 @@ spec:
           livenessProbe:
             httpGet:
               path: /livez
-              port: http
+              port: tcp-raft
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
             httpGet:
               path: /readyz
-              port: http
+              port: tcp-raft
             periodSeconds: 1
             timeoutSeconds: 2
             failureThreshold: 2
           resources:
+            limits:
+              memory: 1280Mi
             requests:
               cpu: 250m
               memory: 1Gi
-            limits:
-              memory: 1280Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop:
-                - ALL
           volumeMounts:
             - name: data
               mountPath: /data
-            # For what raft-client writes when it runs here.
             - name: tmp
               mountPath: /tmp
       volumes:
         - name: tmp
           emptyDir: {}
+  # Kubernetes keeps these claims when the StatefulSet is scaled down or deleted.
   volumeClaimTemplates:
     - metadata:
         name: data

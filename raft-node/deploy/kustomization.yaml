@@ -3,7 +3,5 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - kubernetes.yaml
+  - kubernetes-secure.yaml
   - kubernetes-backups.yaml
-patches:
-  - path: kubernetes-secure.yaml

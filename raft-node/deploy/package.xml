@@ -75,6 +75,16 @@
             <fileMode>0644</fileMode>
         </fileSet>
         <fileSet>
+            <directory>${project.basedir}/bin</directory>
+            <outputDirectory>bin</outputDirectory>
+            <includes>
+                <include>raft-backup</include>
+                <include>raft-pod</include>
+                <include>raft-rollout</include>
+            </includes>
+            <fileMode>0755</fileMode>
+        </fileSet>
+        <fileSet>
             <directory>${project.basedir}/deploy/conf</directory>
             <outputDirectory>conf</outputDirectory>
             <fileMode>0644</fileMode>

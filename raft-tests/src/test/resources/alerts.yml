@@ -320,3 +320,31 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftPeerLags", alertstate="firing", cluster="c", peer="B", severity="ticket"}', value: 1}
           - {labels: 'ALERTS{alertname="RaftStandbyLags", alertstate="firing", cluster="c", peer="S", severity="ticket"}', value: 1}
+
+  - name: backups to a bucket that have stopped, or have never worked
+    interval: 1m
+    input_series:
+      - series: kube_cronjob_created{namespace="shop", cronjob="raft-lite-backup"}
+        values: 0x4400
+      - series: kube_cronjob_status_last_successful_time{namespace="shop", cronjob="raft-lite-backup"}
+        values: 86400x4400
+      - series: kube_cronjob_created{namespace="shop", cronjob="new-raft-lite-backup"}
+        values: 0x4400
+      - series: kube_cronjob_created{namespace="shop", cronjob="database-backup"}
+        values: 0x4400
+      - series: raft_bucket_backup_timestamp_seconds{backup="office"}
+        values: 86400x4400
+    promql_expr_test:
+      - expr: count by (backup) (ALERTS{alertname="RaftBucketBackupOld", alertstate="firing"})
+        eval_time: 47h
+        exp_samples: []
+      - expr: count by (backup) (ALERTS{alertname="RaftBucketBackupOld", alertstate="firing"})
+        eval_time: 50h
+        exp_samples:
+          - {labels: '{backup="shop/new-raft-lite-backup"}', value: 1}
+      - expr: count by (backup) (ALERTS{alertname="RaftBucketBackupOld", alertstate="firing"})
+        eval_time: 73h15m
+        exp_samples:
+          - {labels: '{backup="shop/new-raft-lite-backup"}', value: 1}
+          - {labels: '{backup="shop/raft-lite-backup"}', value: 1}
+          - {labels: '{backup="office"}', value: 1}

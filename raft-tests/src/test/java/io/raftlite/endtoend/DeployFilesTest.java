@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -67,6 +68,28 @@ class DeployFilesTest {
         assertThat(secured.indexOf("name: RAFT_ID")).isLessThan(secured.indexOf("$(RAFT_ID)"));
         assertThat(SystemCommand.run("kubernetes-validate", "--strict", manifests.toString()))
                 .contains("statefulset/raft-lite", "cronjob/raft-lite-verify-backups");
+    }
+
+    @Test
+    void kubernetes_accepts_every_object_of_the_chart() throws Exception {
+        require("kubernetes-validate", "install it: pip install kubernetes-validate");
+        Chart.requireHelm();
+
+        Path objects = Files.writeString(directory.resolve("chart.yaml"), Chart.render("orders", ChartTest.EVERYTHING));
+
+        assertThat(SystemCommand.run("kubernetes-validate", "--strict", objects.toString()))
+                .contains("job/orders-raft-lite-restart", "cronjob/orders-raft-lite-backup");
+    }
+
+    @Test
+    void the_scripts_are_sound() throws Exception {
+        require("shellcheck", "see https://www.shellcheck.net");
+
+        for (String script : List.of("raft-backup", "raft-node", "raft-pod", "raft-rollout")) {
+            assertThat(SystemCommand.run(
+                            "shellcheck", FILES.resolve("../bin/" + script).toString()))
+                    .isEmpty();
+        }
     }
 
     @Test

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,13 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the scripts of the Kubernetes manifests as {@code kubectl scale} lets them run. */
+/** Runs real nodes by {@code raft-pod}, with the settings of the Kubernetes manifests, as {@code kubectl scale} lets them run. */
 @Tag("deploy")
 class ScalingTest {
-    private static final Pattern SCRIPT = Pattern.compile("- \\|\n((?: {14}.*\n)+)");
     private static final Pattern STARTUP_PROBE = Pattern.compile("startupProbe:\\s+httpGet:\\s+path: (\\S+)");
-    private static final Pattern VARIABLE = Pattern.compile("- name: (RAFT_\\w+)\\s+value: ([/$]\\S+)");
+    private static final Pattern VARIABLE = Pattern.compile("- name: (RAFT_\\w+)\\s+value: (/\\S+)");
     private static final Pattern BOOTSTRAP = Pattern.compile("- name: RAFT_BOOTSTRAP\\s+value: (\\S+)");
+    private static final String STOP = "raft-pod stop";
     private static final int FOUNDERS = 3;
 
     @TempDir
@@ -52,21 +51,12 @@ class ScalingTest {
     /** The pod to which the service leads. */
     private int service;
 
-    private String start;
-    private String beforeStop;
     private String startupProbe;
     private String bootstrap;
 
     @BeforeEach
-    void readScripts() throws IOException {
+    void readManifests() throws IOException {
         String manifests = Files.readString(Jars.root().resolve("raft-node/deploy/kubernetes.yaml"));
-        List<String> scripts = SCRIPT.matcher(manifests)
-                .results()
-                .map((MatchResult script) -> script.group(1))
-                .toList();
-        assertThat(scripts).hasSize(2);
-        start = scripts.get(0);
-        beforeStop = scripts.get(1);
         bootstrap =
                 BOOTSTRAP.matcher(manifests).results().findFirst().orElseThrow().group(1);
         startupProbe = STARTUP_PROBE
@@ -98,7 +88,7 @@ class ScalingTest {
                 path,
                 "JAVA_HOME",
                 System.getProperty("java.home"),
-                "JAVA_OPTS",
+                "RAFT_NODE_JAVA_OPTS",
                 Jars.C1_ONLY,
                 "RAFT_ID",
                 "raft-lite-" + pod,
@@ -115,17 +105,18 @@ class ScalingTest {
         environment.put("RAFT_BOOTSTRAP", bootstrap);
         environment.put("RAFT_GROUPS", String.valueOf(hasGroups));
         environment.putAll(securedVariables(pod));
-        if (script.equals(beforeStop) && secured.isEmpty()) {
-            environment.put("RAFT_ENDPOINTS", url(pod));
-        }
-        String here = script.replace("/data/", data + "/").replace("raft-lite:5000", "localhost:" + ports.get(service));
-        return RunningProcess.start(directory, List.of("sh", "-c", here), environment);
+        environment.put("RAFT_ENDPOINTS", url(pod));
+        environment.put("TMPDIR", data.toString());
+        return RunningProcess.start(directory, List.of("sh", "-c", script), environment);
+    }
+
+    private RunningProcess start(int pod) throws IOException {
+        return run("exec raft-pod start " + url(service), pod);
     }
 
     private Map<String, String> securedVariables(int pod) {
         Map<String, String> variables = new HashMap<>(secured);
         variables.replaceAll((name, value) -> value.replace("$(RAFT_ID)", "raft-lite-" + pod)
-                .replace("$(RAFT_ADVERTISE)", url(pod))
                 .replace("/etc/raft-lite", directory + "/secret")
                 .replace("/backups", directory + "/backups"));
         return variables;
@@ -142,7 +133,7 @@ class ScalingTest {
 
     private void startPods() throws Exception {
         for (int pod = 0; pod < ports.size(); pod++) {
-            pods.put(pod, run(start, pod));
+            pods.put(pod, start(pod));
             if (pod == FOUNDERS - 1) {
                 RestartLoad.awaitReady(List.of(URI.create(url(0))));
             }
@@ -150,7 +141,7 @@ class ScalingTest {
     }
 
     private void stopLastPod() throws Exception {
-        requireSuccess(run(beforeStop, FOUNDERS));
+        requireSuccess(run(STOP, FOUNDERS));
         assertThat(pods.get(FOUNDERS).terminate()).isZero();
     }
 
@@ -188,7 +179,7 @@ class ScalingTest {
             // The first two pods share a zone, so the fourth gets a replica of every group.
             Path volume = Files.createDirectories(directory.resolve("raft-lite-" + pod));
             Files.writeString(volume.resolve("zone"), pod < 2 ? "a\n" : "b\n");
-            pods.put(pod, run(start, pod));
+            pods.put(pod, start(pod));
         }
         for (int pod = 0; pod < FOUNDERS; pod++) {
             awaitProbe(pod, startupProbe);
@@ -199,7 +190,7 @@ class ScalingTest {
             runClient("groups create carts --replicas 3");
             groups.forEach(group -> group.set("x", "1").join());
 
-            pods.put(FOUNDERS, run(start, FOUNDERS));
+            pods.put(FOUNDERS, start(FOUNDERS));
             awaitProbe(FOUNDERS, startupProbe);
             runClient("groups rebalance --yes");
             assertThat(groups)
@@ -233,7 +224,7 @@ class ScalingTest {
             assertThat(catalog.members().all()).hasSize(FOUNDERS + 1);
 
             runClient("members remove raft-lite-3 --yes");
-            pods.put(FOUNDERS, run(start, FOUNDERS));
+            pods.put(FOUNDERS, start(FOUNDERS));
             awaitProbe(FOUNDERS, "/livez");
             // The script rejoins in a child process, which ends only when the pod is a member.
             assertThat(ProcessHandle.of(pods.get(FOUNDERS).pid()).orElseThrow().children())
@@ -243,9 +234,29 @@ class ScalingTest {
 
             stopLastPod();
             Files.move(directory.resolve("raft-lite-3"), directory.resolve("deleted"));
-            pods.put(FOUNDERS, run(start, FOUNDERS));
+            pods.put(FOUNDERS, start(FOUNDERS));
             awaitVoters(catalog, FOUNDERS + 1);
             assertThat(orders.members().all()).hasSize(FOUNDERS);
+        }
+    }
+
+    @Test
+    void a_pod_with_groups_that_was_removed_for_scaling_down_returns_with_its_volume() throws Exception {
+        hasGroups = true;
+        startPods();
+        try (RaftClient client = RaftClient.connect(url(0))) {
+            ClusterAdmin catalog = client.group("_catalog").admin();
+            awaitVoters(catalog, FOUNDERS + 1);
+
+            // These are the steps of "raft-rollout shrink", which an operator may repeat.
+            requireSuccess(run("raft-pod remove raft-lite-3 && raft-pod remove raft-lite-3", 0));
+            Files.createFile(directory.resolve("raft-lite-3/left"));
+            assertThat(catalog.members().all()).hasSize(FOUNDERS);
+            stopLastPod();
+            pods.put(FOUNDERS, start(FOUNDERS));
+
+            awaitVoters(catalog, FOUNDERS + 1);
+            awaitProbe(FOUNDERS, startupProbe);
         }
     }
 
@@ -260,13 +271,14 @@ class ScalingTest {
             Files.move(directory.resolve("raft-lite-" + pod), directory.resolve("lost-" + pod));
         }
         service = FOUNDERS;
-        runClient("recover --lost raft-lite-0,raft-lite-1,raft-lite-2 --yes");
+        // The cluster settles only after the restart.
+        requireSuccess(run("raft-client recover --lost raft-lite-0,raft-lite-1,raft-lite-2 --yes", service));
         pods.get(service).kill();
-        pods.put(service, run(start, service));
+        pods.put(service, start(service));
         RestartLoad.awaitReady(List.of(URI.create(url(service))));
 
-        pods.put(0, run(start, 0));
-        pods.put(1, run(start, 1));
+        pods.put(0, start(0));
+        pods.put(1, start(1));
 
         try (RaftClient client = RaftClient.connect(url(service))) {
             awaitVoters(client.admin(), 3);
@@ -275,7 +287,7 @@ class ScalingTest {
 
     private void startFounders() throws IOException {
         for (int pod = 0; pod < FOUNDERS; pod++) {
-            pods.put(pod, run(start, pod));
+            pods.put(pod, start(pod));
         }
         for (int pod = 0; pod < FOUNDERS; pod++) {
             awaitProbe(pod, startupProbe);
@@ -313,7 +325,7 @@ class ScalingTest {
         runClient("health --wait 1m --all");
 
         loseVolume(2);
-        pods.put(2, run(start, 2));
+        pods.put(2, start(2));
         awaitDoctor("members repair raft-lite-2");
         assertThat(statusCode(2, startupProbe)).isEqualTo(503);
 
@@ -321,7 +333,7 @@ class ScalingTest {
         // to lose.
         loseVolume(2);
         runClient("members remove raft-lite-2 --yes --force");
-        pods.put(2, run(start, 2));
+        pods.put(2, start(2));
 
         awaitProbe(2, startupProbe);
         try (RaftClient client = RaftClient.connect(url(0))) {
@@ -334,7 +346,7 @@ class ScalingTest {
         startFounders();
         runClient("health --wait 1m --all");
         loseVolume(2);
-        pods.put(2, run(start, 2));
+        pods.put(2, start(2));
 
         awaitDoctor("members repair raft-lite-2");
         runClient("members repair raft-lite-2 --yes");
@@ -349,17 +361,17 @@ class ScalingTest {
     void with_tls_and_tokens_pods_leave_and_return_and_a_lost_volume_is_replaced() throws Exception {
         String secret = Readme.read("raft-node/docs/reference/kubernetes.md")
                 .blocks("sh")
-                .get(0)
-                .replace("raft-lite-$pod.raft-lite-nodes", "localhost");
+                .get(1)
+                .replace("=raft-lite-$pod.raft-lite-nodes.default.svc", "=localhost");
         requireSuccess(run("unset RAFT_ID RAFT_PEERS; set -e\n" + secret, 0));
         VARIABLE.matcher(Files.readString(Jars.root().resolve("raft-node/deploy/kubernetes-secure.yaml")))
                 .results()
                 .forEach(variable -> secured.put(variable.group(1), variable.group(2)));
         for (int pod = 0; pod < FOUNDERS; pod++) {
-            pods.put(pod, run(start, pod));
+            pods.put(pod, start(pod));
         }
         runClient("health --wait 1m --all");
-        pods.put(FOUNDERS, run(start, FOUNDERS));
+        pods.put(FOUNDERS, start(FOUNDERS));
         try (RaftClient client = RaftClient.builder()
                 .endpoints(List.of(URI.create(url(0))))
                 .authorities(directory.resolve("secret/ca.pem"))
@@ -370,14 +382,14 @@ class ScalingTest {
             client.set("x", "1").join();
             stopLastPod();
             assertThat(client.admin().members().all()).hasSize(FOUNDERS);
-            pods.put(FOUNDERS, run(start, FOUNDERS));
+            pods.put(FOUNDERS, start(FOUNDERS));
             awaitVoters(client.admin(), FOUNDERS + 1);
             stopLastPod();
 
             pods.get(2).kill();
             runClient("members remove raft-lite-2 --yes --force");
             Files.move(directory.resolve("raft-lite-2"), directory.resolve("lost"));
-            pods.put(2, run(start, 2));
+            pods.put(2, start(2));
 
             awaitVoters(client.admin(), FOUNDERS);
             runClient("health --wait 1m --all");
@@ -393,10 +405,15 @@ class ScalingTest {
             awaitVoters(client.admin(), FOUNDERS + 1);
             client.submit("SET x=1").join();
 
+            Path announcement = Files.createFile(directory.resolve("raft-lite-3/restarts"));
+            requireSuccess(run(STOP, FOUNDERS));
+            assertThat(client.admin().members().all()).hasSize(FOUNDERS + 1);
+            Files.delete(announcement);
+
             stopLastPod();
             assertThat(client.admin().members().all()).hasSize(FOUNDERS);
 
-            pods.put(FOUNDERS, run(start, FOUNDERS));
+            pods.put(FOUNDERS, start(FOUNDERS));
             awaitVoters(client.admin(), FOUNDERS + 1);
         }
     }

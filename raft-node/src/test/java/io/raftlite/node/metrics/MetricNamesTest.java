@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -61,8 +62,12 @@ class MetricNamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"prometheus-rules.yml", "grafana-dashboard.json"})
     void alerts_and_dashboard_use_only_names_that_are_served(String file) throws IOException {
-        List<String> served =
-                Arrays.stream(Metric.values()).flatMap(MetricNamesTest::series).toList();
+        Stream<String> ofBackupScript = NAME.matcher(Files.readString(Path.of("bin", "raft-backup")))
+                .results()
+                .map(MatchResult::group);
+        List<String> served = Stream.concat(
+                        Arrays.stream(Metric.values()).flatMap(MetricNamesTest::series), ofBackupScript)
+                .toList();
 
         assertThat(NAME.matcher(Files.readString(Path.of("deploy", file))).results())
                 .isNotEmpty()

@@ -1,0 +1,11 @@
+# With these values, the chart renders kubernetes-secure.yaml and kubernetes-backups.yaml.
+# For kubernetes.yaml, it needs only clusterName. To move such a cluster to Helm, see docs/reference/upgrading.md.
+clusterName: raft
+tls:
+  secret: raft-lite
+  perPod: true
+tokens:
+  secret: raft-lite
+backups:
+  volume:
+    size: 20Gi

@@ -1,0 +1,152 @@
+{{/* The name of the StatefulSet and of the service for clients. All other names begin with it. */}}
+{{- define "raft-lite.name" -}}
+{{ ternary .Release.Name (print .Release.Name "-raft-lite") (contains "raft-lite" .Release.Name) }}
+{{- end }}
+
+{{- define "raft-lite.labels" -}}
+app.kubernetes.io/name: raft-lite
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* The secret with the certificate; empty without TLS. */}}
+{{- define "raft-lite.tlsSecret" -}}
+{{ if .Values.tls.issuer.name }}{{ include "raft-lite.name" . }}-tls{{ else }}{{ .Values.tls.secret }}{{ end }}
+{{- end }}
+
+{{- define "raft-lite.caFile" -}}
+{{ ternary "ca.pem" "ca.crt" .Values.tls.perPod }}
+{{- end }}
+
+{{- define "raft-lite.scheme" -}}
+{{ if include "raft-lite.tlsSecret" . }}https{{ else }}http{{ end }}
+{{- end }}
+
+{{- define "raft-lite.url" -}}
+{{ include "raft-lite.scheme" . }}://{{ include "raft-lite.name" . }}:5000
+{{- end }}
+
+{{/* Refuses the combinations of values that the schema cannot explain. */}}
+{{- define "raft-lite.check" -}}
+{{- if gt (len (include "raft-lite.name" .)) 45 }}
+{{- fail (printf "the name %s has more than 45 characters: choose a shorter name for the release" (include "raft-lite.name" .)) }}
+{{- end }}
+{{- if and .Values.tls.secret .Values.tls.issuer.name }}
+{{- fail "set tls.secret or tls.issuer.name, not both" }}
+{{- end }}
+{{- if and .Values.tls.perPod (not .Values.tls.secret) }}
+{{- fail "tls.perPod describes the files of tls.secret: set that too, or turn tls.perPod off" }}
+{{- end }}
+{{- if and .Values.tokens.secret (not (include "raft-lite.tlsSecret" .)) }}
+{{- fail "tokens need TLS: set tls.secret or tls.issuer.name" }}
+{{- end }}
+{{- $owners := dict "id" "" "advertise" "" "peers" "" "join" "" "bootstrap" "" "port" "" "bind" "" "data" "" "zone" "" "cluster" "clusterName" "groups" "groups" "hosts" "hosts" "tls-cert" "tls" "tls-key" "tls" "tls-ca" "tls" "tokens" "tokens" "backups" "backups" }}
+{{- range $key, $_ := .Values.settings }}
+{{- if hasKey $owners $key }}
+{{- fail (printf "the chart sets settings.%s itself: %s" $key (get $owners $key | empty | ternary "remove it" (print "use the value " (get $owners $key)))) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that all pods have. */}}
+{{- define "raft-lite.pod" -}}
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that all containers have. */}}
+{{- define "raft-lite.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop:
+      - ALL
+{{- end }}
+
+{{/*
+A namespace with a quota refuses a pod without requests and limits. A job reserves no CPU, because the upgrade that scales a
+cluster down must also run when the nodes have taken all of it.
+*/}}
+{{- define "raft-lite.jobContainer" -}}
+{{ include "raft-lite.container" . }}
+resources:
+  requests:
+    cpu: 0
+    memory: 128Mi
+  {{- with .Values.resources.limits }}
+  limits: {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- end }}
+
+{{/* The variables for TLS and tokens that raft-client reads. Takes the root and the name of a pod whose certificate to use. */}}
+{{- define "raft-lite.credentials" -}}
+{{- $root := index . 0 }}
+{{- $pod := index . 1 }}
+{{- if include "raft-lite.tlsSecret" $root }}
+- name: RAFT_TLS_CERT
+  value: /etc/raft-lite/{{ ternary (print $pod ".pem") "tls.crt" $root.Values.tls.perPod }}
+- name: RAFT_TLS_KEY
+  value: /etc/raft-lite/{{ ternary (print $pod ".key") "tls.key" $root.Values.tls.perPod }}
+- name: RAFT_TLS_CA
+  value: /etc/raft-lite/{{ include "raft-lite.caFile" $root }}
+{{- end }}
+{{- if $root.Values.tokens.secret }}
+- name: RAFT_TOKEN_FILE
+  value: /etc/raft-lite/ops.token
+{{- end }}
+{{- end }}
+
+{{/* The variables of a pod that runs only raft-client. */}}
+{{- define "raft-lite.clientEnv" -}}
+- name: RAFT_ENDPOINTS
+  value: {{ include "raft-lite.url" . }}
+{{- include "raft-lite.credentials" (list . (print (include "raft-lite.name" .) "-0")) }}
+{{- end }}
+
+{{/* The mounts and the volumes that raft-client needs. */}}
+{{- define "raft-lite.clientMounts" -}}
+- name: tmp
+  mountPath: /tmp
+{{- if include "raft-lite.tlsSecret" . }}
+- name: secrets
+  mountPath: /etc/raft-lite
+  readOnly: true
+{{- end }}
+{{- end }}
+
+{{- define "raft-lite.clientVolumes" -}}
+- name: tmp
+  emptyDir: {}
+{{- with list (include "raft-lite.tlsSecret" .) .Values.tokens.secret | compact | uniq }}
+- name: secrets
+  projected:
+    # 0440: the group of the pod may read.
+    defaultMode: 288
+    sources:
+      {{- range . }}
+      - secret:
+          name: {{ quote . }}
+      {{- end }}
+{{- end }}
+{{- end }}

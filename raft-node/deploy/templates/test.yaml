@@ -1,0 +1,36 @@
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ include "raft-lite.name" . }}-test
+  labels: {{- include "raft-lite.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    # The pod stays until the next test, so that "helm test --logs" can read it.
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  restartPolicy: Never
+  automountServiceAccountToken: false
+  {{- include "raft-lite.pod" . | nindent 2 }}
+  containers:
+    - name: test
+      {{- include "raft-lite.jobContainer" . | nindent 6 }}
+      command:
+        - sh
+        - -ec
+        - |
+          name=helm-test-$(date +%s)
+          {{- if .Values.groups }}
+          raft-client --group _catalog health --wait 3m
+          raft-client groups create "$name"
+          trap 'raft-client groups delete "$name" --yes' EXIT
+          client="raft-client --group $name"
+          {{- else }}
+          raft-client health --wait 3m
+          client=raft-client
+          {{- end }}
+          $client set "$name" "value of $name" --ttl 1m
+          [ "$($client get "$name")" = "value of $name" ]
+          echo "wrote and read the key $name"
+      env: {{- include "raft-lite.clientEnv" . | nindent 8 }}
+      volumeMounts: {{- include "raft-lite.clientMounts" . | nindent 8 }}
+  volumes: {{- include "raft-lite.clientVolumes" . | nindent 4 }}

@@ -1,0 +1,165 @@
+package io.raftlite.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.raftlite.common.Release;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks what the Helm chart renders. */
+@Tag("packaging")
+@ExtendWith(SkipReason.class)
+class ChartTest {
+    /** Values that turn on every object of the chart. */
+    static final String EVERYTHING =
+            "--set=tls.issuer.name=ca,tokens.secret=tokens,monitoring.enabled=true,groups=true,"
+                    + "backups.bucket.destination=s3:backups/shop,backups.bucket.secret=rclone,backups.volume.size=1Gi,"
+                    + "image.pullSecrets={registry},hosts={raft.example.com},nodeSelector.disk=ssd,tolerations[0].operator=Exists";
+
+    private static final String REWRITE = "raft.manifests.rewrite";
+    private static final Pattern OBJECT_NAME = Pattern.compile("(?m)^metadata:\n(?:  #.*\n)?  name: (.*)");
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void requireHelm() throws InterruptedException {
+        Chart.requireHelm();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kubernetes.yaml,         false, services nodes",
+        "kubernetes-secure.yaml,  true,  services nodes",
+        "kubernetes-backups.yaml, true,  backups-volume"
+    })
+    void the_chart_renders_the_plain_manifests(String name, boolean isSecured, String templates) throws Exception {
+        Path file = Chart.DIRECTORY.resolve(name);
+        String values =
+                isSecured ? "--values=" + Chart.DIRECTORY.resolve("kubernetes-values.yaml") : "--set=clusterName=raft";
+        String text = Files.readString(file);
+        StringBuilder rendered = new StringBuilder(text.substring(0, text.indexOf("---\n")));
+        for (String template : templates.split(" ", -1)) {
+            rendered.append(Chart.render("raft-lite", values, "--show-only=templates/" + template + ".yaml"));
+        }
+        if (Boolean.getBoolean(REWRITE)) {
+            Files.writeString(file, rendered);
+        }
+
+        assertThat(Files.readString(file))
+                .as("after a change of the chart, run: mvn verify -Dtest=ChartTest -D" + REWRITE)
+                .isEqualTo(rendered.toString());
+    }
+
+    @Test
+    void helm_finds_no_fault_and_the_chart_has_the_version_of_the_release() throws Exception {
+        assertThat(SystemCommand.run(
+                        "helm", "lint", "--strict", "--kube-version=1.34.0", Chart.DIRECTORY.toString(), EVERYTHING))
+                .contains("0 chart(s) failed");
+        assertThat(Chart.DIRECTORY.resolve("Chart.yaml"))
+                .content()
+                .contains("\nversion: " + Release.version() + "\n", "\nappVersion: " + Release.version() + "\n");
+    }
+
+    @Test
+    void all_names_follow_the_release_so_that_two_fit_into_one_namespace() throws Exception {
+        String objects = Chart.render("orders", EVERYTHING);
+
+        assertThat(OBJECT_NAME.matcher(objects).results().map(name -> name.group(1)))
+                .hasSize(16)
+                .allMatch(name -> name.startsWith("orders-raft-lite"));
+        assertThat(objects.lines().map(String::strip).filter(line -> line.startsWith("app: ")))
+                .containsOnly("app: orders-raft-lite");
+        assertThat(objects).contains("value: \"orders-raft-lite.shop\"");
+    }
+
+    /** The services and the disruption budget would take such a pod for a node. */
+    @ParameterizedTest
+    @CsvSource({"rollout", "test", "backups-bucket", "backups-volume"})
+    void no_other_pod_has_the_label_of_the_nodes(String template) throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING, "--show-only=templates/" + template + ".yaml"))
+                .doesNotContain(" app: ");
+    }
+
+    @Test
+    void an_upgrade_with_the_same_values_changes_nothing_and_no_key_is_part_of_a_release() throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING))
+                .isEqualTo(Chart.render("orders", EVERYTHING, "--is-upgrade"))
+                .doesNotContain("kind: Secret");
+    }
+
+    @Test
+    void another_number_of_replicas_restarts_no_pod() throws Exception {
+        String nodes = "--show-only=templates/nodes.yaml";
+
+        assertThat(Chart.render("orders", EVERYTHING, nodes, "--set=replicas=5"))
+                .isEqualTo(Chart.render("orders", EVERYTHING, nodes).replace("replicas: 3", "replicas: 5"));
+    }
+
+    @Test
+    void the_certificate_names_the_advertised_hosts_and_only_it_is_valid_for_members() throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING))
+                .contains("value: https://$(RAFT_ID).orders-raft-lite-nodes.$(NAMESPACE).svc:5000")
+                .contains("- \"*.orders-raft-lite-nodes.shop.svc\"", "- \"raft.example.com\"", "client auth")
+                .containsPattern("RAFT_TLS_MEMBERS\\s+value: \"\\*\\.orders-raft-lite-nodes\\.");
+    }
+
+    @Test
+    void settings_reach_the_node_as_they_were_written() throws Exception {
+        Path values = Files.writeString(
+                directory.resolve("values.yaml"),
+                "settings: {backup-keep: 10000000, lease-reads: true, election-timeout: 1s}\nheap: 2g\njavaOptions: -Da=b\n");
+
+        assertThat(Chart.render("orders", "--values=" + values))
+                .containsPattern("RAFT_BACKUP_KEEP\\s+value: \"10000000\"")
+                .containsPattern("RAFT_LEASE_READS\\s+value: \"true\"")
+                .containsPattern("RAFT_ELECTION_TIMEOUT\\s+value: \"1s\"")
+                .containsPattern("RAFT_NODE_JAVA_OPTS\\s+value: \"-Xmx2g -Da=b\"");
+    }
+
+    @Test
+    void an_uninstall_keeps_the_volumes() throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING, "--show-only=templates/backups-volume.yaml"))
+                .contains("helm.sh/resource-policy: keep");
+        assertThat(Chart.render("orders", EVERYTHING)).doesNotContain("persistentVolumeClaimRetentionPolicy");
+    }
+
+    @Test
+    void the_rule_has_all_alerts() throws Exception {
+        List<String> alerts = new ArrayList<>(Files.readAllLines(Chart.DIRECTORY.resolve("prometheus-rules.yml")));
+        alerts.removeIf(line -> !line.contains("- alert: "));
+
+        assertThat(Chart.render("orders", EVERYTHING, "--show-only=templates/monitoring.yaml"))
+                .contains(alerts)
+                .contains("{{ $labels.cluster }}", "honorLabels: true");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        replicas=1                         | replicas
+        replica=5                          | replica
+        heap=1Gi                           | heap
+        backups.bucket.destination=backups | destination
+        tokens.secret=tokens               | tokens need TLS
+        tls.secret=a,tls.issuer.name=b     | not both
+        tls.perPod=true                    | set that too
+        settings.groups=true               | use the value groups
+        settings.peers=A                   | remove it
+        """)
+    void a_wrong_value_is_refused_and_named(String values, String message) {
+        assertThatIOException()
+                .isThrownBy(() -> Chart.render("orders", "--set", values))
+                .withMessageMatching("(?s).*Error: .*" + message + ".*");
+    }
+}
