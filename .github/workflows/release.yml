@@ -32,4 +32,6 @@ jobs:
         run: |
           pip install openapi-python-client openapi-generator-cli
           npm install --global openapi-typescript openapi-fetch typescript@5
+      - uses: azure/setup-helm@v4
+      - run: sudo apt-get update && sudo apt-get install --yes rclone
       - run: .ci/release

@@ -25,10 +25,21 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ include "raft-lite.scheme" . }}://{{ include "raft-lite.name" . }}:5000
 {{- end }}
 
+{{/* Converts a size such as 768m or 2Gi. Decimal units count as binary ones, which is exact enough for a check. */}}
+{{- define "raft-lite.megabytes" -}}
+{{ mul (regexFind "[0-9]+" . | int) (ternary 1024 1 (regexMatch "[gG]" .)) }}
+{{- end }}
+
 {{/* Refuses the combinations of values that the schema cannot explain. */}}
 {{- define "raft-lite.check" -}}
-{{- if gt (len (include "raft-lite.name" .)) 45 }}
-{{- fail (printf "the name %s has more than 45 characters: choose a shorter name for the release" (include "raft-lite.name" .)) }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" (include "raft-lite.name" .)) }}
+{{- fail (printf "%s must begin with a letter, and have no dot and at most 45 characters: choose another name for the release" (include "raft-lite.name" .)) }}
+{{- end }}
+{{- $limit := dig "limits" "memory" "" .Values.resources | toString }}
+{{- if regexMatch "^[0-9]+[MG]i?$" $limit }}
+{{- if ge (include "raft-lite.megabytes" .Values.heap | int) (include "raft-lite.megabytes" $limit | int) }}
+{{- fail (printf "a heap of %s does not fit into %s: raise resources.limits.memory to 512Mi above the heap, and the request with it" .Values.heap $limit) }}
+{{- end }}
 {{- end }}
 {{- if and .Values.tls.secret .Values.tls.issuer.name }}
 {{- fail "set tls.secret or tls.issuer.name, not both" }}

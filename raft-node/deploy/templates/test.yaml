@@ -19,13 +19,12 @@ spec:
         - -ec
         - |
           name=helm-test-$(date +%s)
+          raft-client health --all --wait 3m
           {{- if .Values.groups }}
-          raft-client --group _catalog health --wait 3m
           raft-client groups create "$name"
           trap 'raft-client groups delete "$name" --yes' EXIT
           client="raft-client --group $name"
           {{- else }}
-          raft-client health --wait 3m
           client=raft-client
           {{- end }}
           $client set "$name" "value of $name" --ttl 1m

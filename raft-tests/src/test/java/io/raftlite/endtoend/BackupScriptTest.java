@@ -6,6 +6,7 @@ import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +73,8 @@ class BackupScriptTest {
         assertThat(directory.resolve("shop.prom"))
                 .content()
                 .matches("raft_bucket_backup_timestamp_seconds\\{backup=\"shop\"} [0-9]+\n");
+        assertThat(Files.getPosixFilePermissions(directory.resolve("shop.prom")))
+                .contains(PosixFilePermission.OTHERS_READ);
         assertThat(directory.resolve("tmp")).isEmptyDirectory();
 
         try (RunningProcess node = startNode("new", hasGroups)) {

@@ -119,13 +119,47 @@ class ChartTest {
     void settings_reach_the_node_as_they_were_written() throws Exception {
         Path values = Files.writeString(
                 directory.resolve("values.yaml"),
-                "settings: {backup-keep: 10000000, lease-reads: true, election-timeout: 1s}\nheap: 2g\njavaOptions: -Da=b\n");
+                "settings: {backup-keep: 10000000, lease-reads: true, election-timeout: 1s}\nheap: 1g\njavaOptions: -Da=b\n");
 
         assertThat(Chart.render("orders", "--values=" + values))
                 .containsPattern("RAFT_BACKUP_KEEP\\s+value: \"10000000\"")
                 .containsPattern("RAFT_LEASE_READS\\s+value: \"true\"")
                 .containsPattern("RAFT_ELECTION_TIMEOUT\\s+value: \"1s\"")
-                .containsPattern("RAFT_NODE_JAVA_OPTS\\s+value: \"-Xmx2g -Da=b\"");
+                .containsPattern("RAFT_NODE_JAVA_OPTS\\s+value: \"-Xmx1g -Da=b\"");
+    }
+
+    @Test
+    void members_are_removed_before_an_upgrade_and_pods_restarted_after_it() throws Exception {
+        String[] objects = Chart.render("orders", "--set=replicas=4", "--show-only=templates/rollout.yaml")
+                .split("---\n", -1);
+
+        assertThat(objects)
+                .filteredOn(object -> object.contains("kind: Job"))
+                .satisfiesExactlyInAnyOrder(
+                        job -> assertThat(job)
+                                .contains(
+                                        "hook: pre-upgrade,pre-rollback\n",
+                                        "[raft-rollout, shrink, orders-raft-lite, \"4\"]"),
+                        job -> assertThat(job)
+                                .contains(
+                                        "hook: post-upgrade,post-rollback\n",
+                                        "[raft-rollout, restart, orders-raft-lite]"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"test", "backups-bucket"})
+    void the_clients_of_the_chart_get_the_address_and_the_credentials(String template) throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING, "--show-only=templates/" + template + ".yaml"))
+                .containsPattern("RAFT_ENDPOINTS\\s+value: https://orders-raft-lite:5000")
+                .containsPattern("RAFT_TLS_CA\\s+value: /etc/raft-lite/ca.crt")
+                .containsPattern("RAFT_TOKEN_FILE\\s+value: /etc/raft-lite/ops.token")
+                .contains("mountPath: /etc/raft-lite", "name: \"orders-raft-lite-tls\"", "name: \"tokens\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1st", "a.b", "a-release-with-a-name-that-is-much-too-long"})
+    void a_release_whose_name_no_service_can_have_is_refused(String release) {
+        assertThatIOException().isThrownBy(() -> Chart.render(release)).withMessageContaining("choose another name");
     }
 
     @Test
@@ -150,6 +184,9 @@ class ChartTest {
         replicas=1                         | replicas
         replica=5                          | replica
         heap=1Gi                           | heap
+        heap=null                          | heap
+        heap=4g                            | raise resources.limits.memory
+        heap=1g,resources.limits.memory=1G | raise resources.limits.memory
         backups.bucket.destination=backups | destination
         tokens.secret=tokens               | tokens need TLS
         tls.secret=a,tls.issuer.name=b     | not both

@@ -38,10 +38,11 @@ class RolloutScriptTest {
             "get statefulset"*not-found*) grep -c . pods || : ;;
             "get statefulset"*) echo "shop $(grep -c . pods) 2 $(cat observed) new" ;;
             "get pods"*) cat pods ;;
-            exec*health*restarts) [ ! -f unhealthy ] || { echo "degraded: raft-1 lags"; exit 3; } ;;
+            exec*"health --all"*restarts) [ ! -f unhealthy ] || { echo "degraded: raft-1 lags"; exit 3; } ;;
             exec*"raft-pod remove"*) [ ! -f unhealthy ] && echo "$2 removes $(echo "$*" | sed 's/.*remove \\([^ ]*\\).*/\\1/')" >>actions ;;
+            exec*"test -f /data/left") [ -f "$2-left" ] ;;
             exec*/data/left) grep -q "^$2 .* T <none>" pods && echo "$2 may return" >>actions ;;
-            exec*restarts) ;;
+            exec*"-- env"*" touch /tmp/restarts") [ "${*#*health}" = "$*" ] ;;
             create*/shop/pods/*/eviction*) [ ! -f budget-used ] && pod=${3%/eviction} && replace evict "${pod##*/}" ;;
             "delete pod"*) replace delete "$3" ;;
             *) echo "unexpected: $*" >&2; exit 1 ;;
@@ -83,7 +84,8 @@ class RolloutScriptTest {
     @CsvSource(delimiter = '|', textBlock = """
         ready ready ready                   | 0 | evict 2, evict 1, evict 0
         ready ready new-ready               | 0 | evict 1, evict 0
-        new-ready new-stopped new-ready     | 0 | ''
+        new-ready new-ready new-ready       | 0 | ''
+        new-ready new-stopped new-ready     | 1 | ''
         stopped ready ready                 | 0 | delete 0, evict 2, evict 1
         ready pending ready                 | 0 | delete 1, evict 2, evict 0
         ready starting ready                | 0 | delete 1, evict 2, evict 0
@@ -116,6 +118,16 @@ class RolloutScriptTest {
         assertThat(actions()).isEqualTo(actions);
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.output()).contains("2 of 3 pods are ready; waiting for raft-");
+    }
+
+    @Test
+    void a_pod_that_a_failed_upgrade_has_removed_is_restarted_so_that_it_rejoins() throws Exception {
+        givenPods("new-ready new-ready new-ready new-unready new-unready");
+        Files.createFile(directory.resolve("raft-3-left"));
+
+        scripts.run("raft-rollout restart raft");
+
+        assertThat(actions()).isEqualTo("delete 3");
     }
 
     @Test
