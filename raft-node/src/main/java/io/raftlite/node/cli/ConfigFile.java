@@ -1,5 +1,7 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.node.config.Setting;
+import io.raftlite.node.config.Settings;
 import io.raftlite.tls.SettingsFile;
 import io.raftlite.tls.TextFiles;
 import java.io.IOException;

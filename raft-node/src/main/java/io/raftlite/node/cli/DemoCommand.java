@@ -2,6 +2,9 @@ package io.raftlite.node.cli;
 
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.config.NodeConfigReader;
+import io.raftlite.node.config.Setting;
+import io.raftlite.node.config.Settings;
 import io.raftlite.node.demo.DemoAction;
 import io.raftlite.node.demo.DemoClient;
 import io.raftlite.node.demo.DemoOptions;

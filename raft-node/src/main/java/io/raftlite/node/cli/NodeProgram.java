@@ -2,6 +2,7 @@ package io.raftlite.node.cli;
 
 import io.raftlite.cli.HelpPage;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.config.Setting;
 import io.raftlite.node.engine.InliningLimits;
 import java.io.IOException;
 import java.io.PrintWriter;

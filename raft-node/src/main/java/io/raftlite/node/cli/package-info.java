@@ -1,11 +1,10 @@
 /**
- * The command line of {@code raft-node}: its commands, its settings, and its log.
+ * The command line of {@code raft-node}: its commands and its log.
  *
  * <pre>
  *   {@link NodeProgram}        parses the command line, and runs one of the classes named Command
  *   {@link NodeCommand}        starts a node; {@link ProcessShutdown} stops it
- *   {@link Settings}           the value of each {@link Setting}, from flags, environment and {@link ConfigFile}
- *   {@link NodeConfigReader}   checks the settings, and creates the node's configuration
+ *   {@link ConfigFile}         reads the file of --config; {@link io.raftlite.node.config} checks the settings
  *   {@link LogSetup}           logging: {@link AsyncLogAppender} to standard output, {@link RecentLogLines} for reports
  * </pre>
  *

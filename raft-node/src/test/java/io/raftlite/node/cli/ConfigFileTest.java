@@ -3,6 +3,8 @@ package io.raftlite.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.node.config.Setting;
+import io.raftlite.node.config.Settings;
 import io.raftlite.tls.SettingsFile;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftlite.node.api.MembershipView;
+import io.raftlite.node.config.Setting;
 import io.raftlite.node.route.ApiResponse;
 import io.raftlite.node.route.Problem;
 import io.raftlite.node.store.OneNode;

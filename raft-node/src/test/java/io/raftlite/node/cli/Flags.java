@@ -1,6 +1,9 @@
 package io.raftlite.node.cli;
 
 import io.raftlite.node.NodeConfig;
+import io.raftlite.node.config.NodeConfigReader;
+import io.raftlite.node.config.Setting;
+import io.raftlite.node.config.Settings;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Map;

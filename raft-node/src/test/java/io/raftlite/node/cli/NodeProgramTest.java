@@ -2,6 +2,9 @@ package io.raftlite.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.config.NodeConfigReader;
+import io.raftlite.node.config.Setting;
+import io.raftlite.node.config.Settings;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.io.ByteArrayOutputStream;

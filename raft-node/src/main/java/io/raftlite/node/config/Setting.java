@@ -1,4 +1,4 @@
-package io.raftlite.node.cli;
+package io.raftlite.node.config;
 
 import java.util.Arrays;
 import java.util.Comparator;
@@ -176,7 +176,7 @@ public enum Setting {
     static final int MAX_TYPO_DISTANCE = 2;
 
     /** The headings of the help. */
-    enum Topic {
+    public enum Topic {
         NODE("The node and its cluster"),
         FIRST_START("The first start"),
         REPLICATION("Elections and replication"),
@@ -185,7 +185,7 @@ public enum Setting {
         BACKUPS("Backups and checks"),
         LOG("Logging");
 
-        final String heading;
+        public final String heading;
 
         Topic(String heading) {
             this.heading = heading;
@@ -208,41 +208,41 @@ public enum Setting {
     }
 
     /** Returns the name of this setting in a configuration file. */
-    String key() {
+    public String key() {
         return key;
     }
 
-    Topic topic() {
+    public Topic topic() {
         return topic;
     }
 
-    String label() {
+    public String label() {
         return label;
     }
 
-    String flag() {
+    public String flag() {
         return "--" + key;
     }
 
-    String variable() {
+    public String variable() {
         return "RAFT_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    String defaultValue() {
+    public String defaultValue() {
         return defaultValue;
     }
 
-    String description() {
+    public String description() {
         return description;
     }
 
     /** Returns whether the flag needs no value. */
-    boolean isSwitch() {
+    public boolean isSwitch() {
         return defaultValue.equals("false");
     }
 
     /** Returns the setting with this name in a file, in any letter case. */
-    static Optional<Setting> ofKey(String key) {
+    public static Optional<Setting> ofKey(String key) {
         return Arrays.stream(values())
                 .filter(setting ->
                         setting.key.equalsIgnoreCase(key) || setting.variable().equalsIgnoreCase(key))
@@ -256,7 +256,7 @@ public enum Setting {
      * @param what the name, and where it is
      * @throws IllegalArgumentException if it is at most two edits from a known name, and so a typo
      */
-    static String ignored(String what, String name, List<String> known) {
+    public static String ignored(String what, String name, List<String> known) {
         String suggestion = suggestion(name, known);
         if (known.stream().anyMatch(candidate -> distance(name, candidate) <= MAX_TYPO_DISTANCE)) {
             throw new IllegalArgumentException(what + suggestion);
@@ -265,7 +265,7 @@ public enum Setting {
     }
 
     /** Returns a suggestion with the most similar known name, or with all names. */
-    static String suggestion(String name, List<String> known) {
+    public static String suggestion(String name, List<String> known) {
         return known.stream()
                 .min(Comparator.comparingInt(candidate -> distance(name, candidate)))
                 .filter(candidate -> distance(name, candidate) <= Math.max(MAX_TYPO_DISTANCE, candidate.length() / 3))

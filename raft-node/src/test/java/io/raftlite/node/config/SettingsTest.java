@@ -1,4 +1,4 @@
-package io.raftlite.node.cli;
+package io.raftlite.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

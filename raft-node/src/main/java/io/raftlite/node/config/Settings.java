@@ -1,4 +1,4 @@
-package io.raftlite.node.cli;
+package io.raftlite.node.config;
 
 import io.raftlite.node.api.ProcessReport;
 import java.util.Arrays;
@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The value of every setting, and its source. Flags override the environment, which overrides the file. */
-final class Settings {
+public final class Settings {
     /** The variables of raft-client, which are ignored: both programs often share one environment. */
     private static final Set<String> CLIENT_VARIABLES =
             Set.of("RAFT_ENDPOINTS", "RAFT_ONLY_ENDPOINTS", "RAFT_GROUP", "RAFT_STRICT", "RAFT_TOKEN_FILE");
@@ -30,14 +30,14 @@ final class Settings {
     private static final Pattern SERVICE_PORT_VARIABLE = Pattern.compile("RAFT(_\\w+)?_PORT=(tcp|udp|sctp)://.*");
 
     /** The value of a setting, and where it comes from, as in {@code line 3 of node.conf}. */
-    record Value(String text, String source) {}
+    public record Value(String text, String source) {}
 
     private final EnumMap<Setting, Value> values = new EnumMap<>(Setting.class);
 
     private Settings() {}
 
     /** Resolves the settings of a program that has only flags. */
-    static Settings of(Map<Setting, String> flags) {
+    public static Settings of(Map<Setting, String> flags) {
         return resolve(flags, Map.of(), Map.of(), unknown -> {});
     }
 
@@ -48,7 +48,7 @@ final class Settings {
      * @param warnings receives the variables that only a newer release may know
      * @throws IllegalArgumentException naming a misspelt variable
      */
-    static Settings resolve(
+    public static Settings resolve(
             Map<Setting, String> flags,
             Map<String, String> environment,
             Map<Setting, Value> file,
@@ -85,7 +85,7 @@ final class Settings {
         return ours;
     }
 
-    String get(Setting setting) {
+    public String get(Setting setting) {
         return value(setting).text;
     }
 
@@ -97,8 +97,8 @@ final class Settings {
         return value(setting).source.equals(DEFAULT);
     }
 
-    /** @throws IllegalArgumentException if the value of a switch is neither true nor false */
-    boolean isOn(Setting setting) {
+    /** Returns the value of a switch; throws {@link IllegalArgumentException} if it is neither true nor false. */
+    public boolean isOn(Setting setting) {
         String text = get(setting);
         if (!text.equals("true") && !text.equals("false")) {
             throw new IllegalArgumentException(setting.flag() + ": '" + text + "' is neither true nor false");
@@ -110,12 +110,12 @@ final class Settings {
         return values.getOrDefault(setting, new Value(setting.defaultValue(), DEFAULT));
     }
 
-    String source(Setting setting) {
+    public String source(Setting setting) {
         return value(setting).source;
     }
 
     /** Returns all settings for a bug report. They contain no secrets, only the names of files with secrets. */
-    List<ProcessReport.SettingValue> given() {
+    public List<ProcessReport.SettingValue> given() {
         return Arrays.stream(Setting.values())
                 .map(setting -> new ProcessReport.SettingValue(setting.key(), get(setting), source(setting)))
                 .toList();
@@ -124,7 +124,7 @@ final class Settings {
     /**
      * Returns an error message, followed by the sources of the settings in it, for users who did not type these flags.
      */
-    String withSources(String message) {
+    public String withSources(String message) {
         String sources = Arrays.stream(Setting.values())
                 .filter(setting -> message.contains(setting.flag()))
                 .filter(setting -> !List.of(FLAG, DEFAULT).contains(source(setting)))

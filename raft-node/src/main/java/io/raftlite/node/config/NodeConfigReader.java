@@ -1,4 +1,4 @@
-package io.raftlite.node.cli;
+package io.raftlite.node.config;
 
 import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Creates a node's configuration from its settings; each error names the flag to fix. */
-final class NodeConfigReader {
+public final class NodeConfigReader {
     /** A path that begins with {@code ~}, or has a name like {@code $HOME}, <code>${HOME}</code> or {@code %APPDATA%}. */
     private static final Pattern UNEXPANDED = Pattern.compile("^~|(^|[/\\\\])(\\$\\{?[A-Za-z_]|%\\w+%)");
 
@@ -48,11 +48,21 @@ final class NodeConfigReader {
     }
 
     /** Adds its warnings to the list; throws {@link IllegalArgumentException} if a setting is missing or invalid. */
-    static NodeConfig read(Settings settings, List<String> warnings) {
-        return new NodeConfigReader(settings, warnings).read();
+    public static NodeConfig read(Settings settings, List<String> warnings) {
+        NodeConfig.Builder node = builder(settings, warnings);
+        try {
+            return node.build();
+        } catch (IllegalArgumentException wrong) {
+            throw new IllegalArgumentException(withFlags(String.valueOf(wrong.getMessage())), wrong);
+        }
     }
 
-    private NodeConfig read() {
+    /** Like {@link #read}, but leaves the checks of the whole configuration to the builder, which a program may still change. */
+    static NodeConfig.Builder builder(Settings settings, List<String> warnings) {
+        return new NodeConfigReader(settings, warnings).builder();
+    }
+
+    private NodeConfig.Builder builder() {
         String name = name();
         int port = port(settings.get(Setting.PORT), 1);
         List<String> peers = words(settings.get(Setting.PEERS));
@@ -127,11 +137,7 @@ final class NodeConfigReader {
             node.restore(path(Setting.RESTORE));
         }
         backups(node);
-        try {
-            return node.build();
-        } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(withFlags(String.valueOf(wrong.getMessage())), wrong);
-        }
+        return node;
     }
 
     private void backups(NodeConfig.Builder node) {
@@ -187,7 +193,7 @@ final class NodeConfigReader {
     }
 
     /** Parses the first of {@code count} consecutive ports. */
-    static int port(String text, int count) {
+    public static int port(String text, int count) {
         int last = MAX_PORT + 1 - count;
         int port = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
         if (port < 1 || port > last) {
