@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.RecipeAccess;
 import java.time.Duration;
 
@@ -13,6 +14,11 @@ final class ClientRecipeAccess extends RecipeAccess {
     @Override
     public boolean hold(Place place) {
         return place.hold();
+    }
+
+    @Override
+    public void leave(Lease lease) {
+        LeaseShutdown.briefly(ProgramFuture.internal(lease.closeAsync())).join();
     }
 
     @Override

@@ -32,6 +32,9 @@ public abstract class RecipeAccess {
     /** Gives a place the grace of {@link RaftClient#closeAtExit(Duration)}. Returns false if the place is lost. */
     public abstract boolean hold(Place place);
 
+    /** Closes a lease, but waits only briefly for the cluster. The client keeps trying while it is open. */
+    public abstract void leave(Lease lease);
+
     /** Reports a failed acquisition to {@link RaftClient.Builder#onCall}, on this thread. */
     public abstract void reportFailure(RaftClient client, long begunNanos, RaftClientException failure);
 }

@@ -259,7 +259,7 @@ public final class LeaderElection implements AutoCloseable {
         boolean unused = Thread.interrupted();
         // Release the lease before clearing the field leading, because close() joins that thread. A second close of the
         // lease does not wait, so the process could exit with the lease alive.
-        heldLease.close();
+        RecipeAccess.get().leave(heldLease);
         synchronized (this) {
             leading = null;
         }
@@ -269,6 +269,9 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Leaves the election. If this process leads, the task is interrupted, and another one can lead when the task has
      * ended, or after 10 seconds. An interrupt does not shorten that wait. A task that calls this itself is not interrupted.
+     *
+     * <p>It then waits two seconds at most for the cluster to confirm. Without a quorum, the client keeps trying while it is open, and
+     * the time to live ends the candidacy otherwise.
      */
     @Override
     public void close() {
@@ -295,7 +298,7 @@ public final class LeaderElection implements AutoCloseable {
             return;
         }
         if (last != null) {
-            last.close();
+            RecipeAccess.get().leave(last);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.node.host;
 
+import io.raftlite.common.ExitOrder;
 import io.raftlite.node.NodeConfig;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,17 +13,20 @@ public final class ShutdownHook {
     private static final Duration TIMEOUT = Duration.ofSeconds(28);
 
     /**
-     * Runs {@code close} when the JVM ends, unless it was closed before.
+     * Runs {@code close} when the JVM ends, after the clients that close then, unless it was closed before.
      *
      * @param closed completes when everything is closed, by any thread
      */
     public static void run(NodeConfig config, Runnable close, CompletableFuture<?> closed) {
         Thread hook = new Thread(
-                () -> runWithTimeout(config, () -> {
-                    close.run();
-                    // The program's own thread may be closing it already: the JVM must wait for it, too.
-                    await(closed);
-                }),
+                () -> {
+                    ExitOrder.awaitClients();
+                    runWithTimeout(config, () -> {
+                        close.run();
+                        // The program's own thread may be closing it already: the JVM must wait for it, too.
+                        await(closed);
+                    });
+                },
                 "raft-exit-" + config.name());
         try {
             Runtime.getRuntime().addShutdownHook(hook);

@@ -1,0 +1,26 @@
+package io.raftlite.common;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Lets the nodes of a JVM close after its clients. Java runs all shutdown hooks at once, but a client needs a quorum to release its locks,
+ * and the node beside it may be part of that quorum, or its only endpoint. Thread-safe.
+ */
+public final class ExitOrder {
+    private static final Set<CompletableFuture<Void>> OPEN_CLIENTS = ConcurrentHashMap.newKeySet();
+
+    private ExitOrder() {}
+
+    /** Registers a client that closes at exit. It must complete the future when it is closed, and within a limited time after the exit begins. */
+    public static void addClient(CompletableFuture<Void> closed) {
+        OPEN_CLIENTS.add(closed);
+        var unused = closed.whenComplete((nothing, failure) -> OPEN_CLIENTS.remove(closed));
+    }
+
+    /** Blocks until the registered clients are closed. Call it only in a shutdown hook. */
+    public static void awaitClients() {
+        OPEN_CLIENTS.forEach(CompletableFuture::join);
+    }
+}
