@@ -9,7 +9,14 @@ import java.io.OutputStream;
  * <p>Captured on the applier's thread, and written once, on another thread.
  */
 public interface Snapshot {
-    /** Writes everything that {@link StateMachine#restore} needs; {@code out} need not be closed. */
+    /**
+     * Writes everything that {@link StateMachine#restore} needs; {@code out} need not be closed.
+     *
+     * <p><b>If you wrap {@code out} in a stream that buffers, flush or finish that stream before you return</b>, as with a {@code
+     * BufferedOutputStream}, a {@code Writer} or a {@code GZIPOutputStream}. The member cannot notice that bytes are missing. It replaces its log
+     * with the incomplete snapshot, and the data is lost at the next start. {@code io.raftlite.sim.StateMachineContract} of raft-tests finds
+     * this mistake.
+     */
     void writeTo(OutputStream out) throws IOException;
 
     /**
