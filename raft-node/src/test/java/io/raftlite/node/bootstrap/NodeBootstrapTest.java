@@ -84,7 +84,10 @@ class NodeBootstrapTest {
 
         assertThatThrownBy(() -> KeyValueNode.start(config()))
                 .isInstanceOf(NodeException.class)
-                .hasMessageContaining("start it with no members, and a new member with joining(...) http://localhost:");
+                .hasMessageContaining("]; first stop all new nodes")
+                .hasMessageContaining(
+                        "start this node with no other nodes in members, and a new member on an empty directory"
+                                + " with joining(...) http://localhost:");
     }
 
     @Test
@@ -131,7 +134,7 @@ class NodeBootstrapTest {
         } else {
             assertThatThrownBy(() -> NodeBootstrap.requireKnown(
                             config(), new PeerApiClient(Security.NONE, Optional.empty()), birth, lived))
-                    .hasMessageContaining("start it with members " + B + "," + C);
+                    .hasMessageContaining("]; start this node with members " + B + "," + C);
         }
     }
 

@@ -463,10 +463,16 @@ public final class DataDirectory implements AutoCloseable {
         }
         // After a recovery, the node is still started with the original flags, which name the first cluster id.
         if (!wanted.cluster().equals(found.cluster()) && !wanted.cluster().equals(identity.cluster())) {
+            // The new members of a longer list are empty, and may be a majority of it.
+            String stopNewNodes =
+                    found.initial().voters().containsAll(wanted.initial().voters())
+                            ? ""
+                            : "first stop all new nodes with this list, which may have founded an empty cluster. Then ";
             throw new StorageException("it belongs to cluster " + found.cluster() + " ('" + found.clusterName()
                     + "' of " + found.initial().voters() + "), not to " + wanted.cluster() + " ('"
                     + wanted.clusterName() + "' of " + wanted.initial().voters()
-                    + "); correct --peers or --cluster, or name the directory of this cluster with --data");
+                    + "); " + stopNewNodes
+                    + "correct --peers or --cluster, or name the directory of this cluster with --data");
         }
     }
 
