@@ -5,6 +5,9 @@ import java.util.function.LongSupplier;
 
 /** What a member asks of a typed machine, beyond the methods of every state machine. */
 public interface TypedProgram extends StateDigest.Source {
+    /** Returns what records which member uses the object of the machine. */
+    MachineUse use();
+
     /** Starts to check the state between commands. Call it before the first one. */
     void monitor(String member, LongSupplier nanos);
 

@@ -84,6 +84,28 @@ class DriverThreadsTest {
                 .clock(System::nanoTime);
     }
 
+    @Test
+    void a_machine_serves_one_member_and_no_restart_that_would_apply_the_log_again() throws Exception {
+        ReplicaDriver first = leader(builder("A").storage(DiskStorage.in(directory)), scheduler());
+        first.submit(sum, 100L).get(1, MINUTES);
+
+        assertThatThrownBy(() -> builder("B").inMemory(() -> 7).start(scheduler()))
+                .hasMessageContaining("already the state machine of the running member A");
+        first.stop().get(1, MINUTES);
+        assertThatThrownBy(() -> builder("A").storage(DiskStorage.in(directory)).start(scheduler()))
+                .hasMessageContaining("still has the state from an earlier start");
+
+        sum.total = 0;
+        assertThatThrownBy(() -> ReplicaDriver.builder("A", List.of("A", "B", "C"), sum)
+                        .clock(System::nanoTime)
+                        .transport(message -> {}, (peer, snapshot) -> InputStream.nullInputStream())
+                        .storage(DiskStorage.in(directory))
+                        .start(scheduler()))
+                .hasMessageContaining("); first stop all new nodes");
+        ReplicaDriver again = leader(builder("A").storage(DiskStorage.in(directory)), scheduler());
+        assertThat(again.submit(sum, 1L).get(1, MINUTES)).isEqualTo(101);
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // The tasks of a member report their own failures.
     private Scheduler scheduler() {
         return pool::schedule;

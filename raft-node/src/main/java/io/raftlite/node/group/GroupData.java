@@ -13,9 +13,12 @@ import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.version.MachineUse;
 import io.raftlite.version.Program;
 import io.raftlite.version.ProgramGuard;
 import io.raftlite.version.ProgramStore;
+import io.raftlite.version.TypedProgram;
+import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -35,6 +38,9 @@ record GroupData(
             NodeHost host, NodeConfig config, StateMachine machine, Optional<NodeBootstrap.CatalogIdentity> given)
             throws NodeException {
         Program program = MemberAssembly.programOf(machine, config.settings().acceptsChangedProgram());
+        // The member checks its machine too, but only when much more has been opened.
+        Optional<MachineUse> use = program.state().map(TypedProgram::use);
+        use.ifPresent(MachineUse::requireFree);
         Birth birth = given.isPresent()
                 ? given.get().birth()
                 : NodeBootstrap.of(config, host.config().data(), host.security().uncheckedPeers());
@@ -56,6 +62,7 @@ record GroupData(
                 ? ProgramGuard.Start.unrecorded(program, firstIndex)
                 : NodeBootstrap.readProgram(config, program, firstIndex);
         DataDirectory directory = NodeBootstrap.open(host, config, birth, driven, database, given);
+        use.ifPresent(own -> requireFit(own, directory));
         Optional<ProgramStore> store =
                 isOwn ? Optional.empty() : DiskStorage.of(directory).programStore();
         start = directory.isNew() ? ProgramGuard.Start.unrecorded(program, firstIndex) : start;
@@ -69,6 +76,19 @@ record GroupData(
             }
         }
         return new GroupData(directory.birth(), Optional.of(directory), driven, database, start.storingIn(store));
+    }
+
+    private static void requireFit(MachineUse use, DataDirectory directory) {
+        try {
+            use.requireFitFor(directory.log().recovered());
+        } catch (IllegalArgumentException refusal) {
+            try {
+                directory.close();
+            } catch (IOException failure) {
+                refusal.addSuppressed(failure);
+            }
+            throw refusal;
+        }
     }
 
     /** See {@link ProgramGuard.Start#firstIndex}. A log that has read a backup begins above index 1. */
