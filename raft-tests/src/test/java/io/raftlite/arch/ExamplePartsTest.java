@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A block of the manual after {@code <!-- part of FILE -->} is a part of that file of the examples, which tests run. */
 class ExamplePartsTest {
 
-    private static final Pattern PART = Pattern.compile("<!-- part of (\\S+) -->\\R```java\\R(.*?)```", Pattern.DOTALL);
+    private static final Pattern PART = Pattern.compile("<!-- part of (\\S+) -->\\R```\\w+\\R(.*?)```", Pattern.DOTALL);
 
     @Test
     void the_manual_shows_what_the_examples_have() throws IOException {

@@ -175,7 +175,7 @@ class InstallationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"tcp-cluster", "typed-service", "job-queue", "second-release"})
+    @ValueSource(strings = {"tcp-cluster", "typed-service", "job-queue", "second-release", "own-coordinator"})
     void a_copy_of_an_example_passes_its_tests(String example) throws Exception {
         SystemCommand.run("cp", "-r", JavaPrograms.EXAMPLES.resolve(example) + "/.", project.toString());
 
