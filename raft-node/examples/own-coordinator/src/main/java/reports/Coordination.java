@@ -22,7 +22,7 @@ class Coordination {
     @ConditionalOnProperty("raft.id") // an instance without RAFT_ID is only a client
     NodeConfig config() {
         return NodeConfig.fromEnvironment()
-                .electionTimeout(Duration.ofSeconds(2)) // longer than the pauses of this application
+                .electionTimeout(Duration.ofSeconds(1)) // longer than the pauses of this application
                 .build();
     }
 

@@ -72,7 +72,9 @@ public final class NodeConfigReader {
         URI advertise = advertise(port, join.isPresent() ? List.of(join.get()) : others.values());
         NodeId self = NodeId.of(simple ? Addresses.id(advertise) : name);
         others.forEach((id, peer) -> requireOwnId(simple || id.equals(self), id, peer, advertise));
-        if (others.values().removeIf(peer -> isSameNode(peer, advertise))) {
+        boolean namesItself = others.values().removeIf(peer -> isSameNode(peer, advertise));
+        // With ids, one list for all nodes is no mistake, and a StatefulSet has no other choice.
+        if (namesItself && simple) {
             warnings.add("--peers names this node itself (" + advertise + "); only the others are needed");
         }
         SortedMap<NodeId, URI> members = new TreeMap<>(others);

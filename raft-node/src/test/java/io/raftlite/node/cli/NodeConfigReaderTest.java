@@ -366,13 +366,17 @@ class NodeConfigReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'http://localhost:5000,http://localhost:5001'", "'A=http://localhost:5000,B=http://localhost:5001'"})
-    void its_own_address_among_the_peers_is_left_out_with_a_warning(String peers) {
+    @CsvSource({
+        "'http://localhost:5000,http://localhost:5001', 1",
+        "'A=http://localhost:5000,B=http://localhost:5001', 0"
+    })
+    void its_own_address_among_the_peers_is_left_out_with_a_warning_unless_they_have_ids(String peers, int warnings) {
         Result result = with(Setting.PEERS, peers + "," + third(peers)).result();
 
         assertThat(result.config().members()).hasSize(3);
         assertThat(result.warnings())
-                .containsExactly("--peers names this node itself (http://localhost:5000); only the others are needed");
+                .hasSize(warnings)
+                .allMatch("--peers names this node itself (http://localhost:5000); only the others are needed"::equals);
     }
 
     private static String third(String peers) {
