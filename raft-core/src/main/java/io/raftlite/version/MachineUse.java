@@ -110,9 +110,10 @@ public final class MachineUse {
 
     private boolean isReset() {
         Optional<StateDigest> now = digest();
-        return initial.isPresent() && now.isPresent()
-                ? initial.get().matches(now.get())
-                : initial.isEmpty() == now.isEmpty();
+        if (initial.isEmpty() || now.isEmpty()) {
+            return initial.isEmpty() && now.isEmpty();
+        }
+        return initial.get().matches(now.get());
     }
 
     /** Returns the digest of the state; empty if the machine has no state yet. */
