@@ -127,7 +127,7 @@ public final class MachineUse {
 
     private IllegalArgumentException usedBefore() {
         return new IllegalArgumentException(
-                "this " + machine + " still has the state from an earlier start of a member,"
+                "this " + machine + " still has the state from an earlier start or check of a member,"
                         + " so it would apply the log a second time: give each start a new one. The data is intact");
     }
 }

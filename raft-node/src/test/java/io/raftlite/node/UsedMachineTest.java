@@ -9,7 +9,13 @@ import io.raftlite.typed.TypedMachine;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BrokenBarrierException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +74,43 @@ class UsedMachineTest {
                 .withMessageContainingAll("Sum still has the state", "give each start a new one");
 
         assertThat(add(config(), new Sum(), 1)).isEqualTo(101);
+    }
+
+    @Test
+    void a_machine_that_a_check_has_replayed_is_refused() throws Exception {
+        add(config(), new Sum(), 100);
+        var unused = RaftNode.check(config().build(), sum);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> add(config(), sum, 1));
+    }
+
+    @Test
+    void of_members_that_start_in_parallel_only_one_gets_the_machine() {
+        CyclicBarrier together = new CyclicBarrier(3);
+        List<CompletableFuture<Optional<RaftNode>>> starts = Stream.of("A", "B", "C")
+                .map(id -> NodeConfig.builder("sums", id, Map.of(id, address()))
+                        .inMemory()
+                        .build())
+                .map(config -> CompletableFuture.supplyAsync(
+                        () -> tryStart(config, together), task -> new Thread(task).start()))
+                .toList();
+
+        List<RaftNode> started =
+                starts.stream().flatMap(start -> start.join().stream()).toList();
+        started.forEach(RaftNode::close);
+
+        assertThat(started).hasSize(1);
+    }
+
+    private Optional<RaftNode> tryStart(NodeConfig config, CyclicBarrier together) {
+        try {
+            together.await();
+            return Optional.of(RaftNode.start(config, sum));
+        } catch (IllegalArgumentException refused) {
+            return Optional.empty();
+        } catch (NodeException | InterruptedException | BrokenBarrierException failure) {
+            throw new AssertionError(failure);
+        }
     }
 
     @Test

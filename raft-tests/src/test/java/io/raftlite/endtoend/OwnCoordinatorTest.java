@@ -40,6 +40,10 @@ class OwnCoordinatorTest {
                     .timeout(DAY)
                     .build();
             client.closeAtExit(DAY);
+            // A client that is closed before the exit must not keep the node waiting.
+            try (RaftClient earlier = RaftClient.connect(List.of(node.config().advertise()))) {
+                earlier.closeAtExit();
+            }
             CountDownLatch leads = new CountDownLatch(1);
             CountDownLatch exits = new CountDownLatch(1);
             LeaderElection election =

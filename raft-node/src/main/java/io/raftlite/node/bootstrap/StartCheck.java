@@ -66,6 +66,9 @@ public record StartCheck(Optional<StateMachine> machine) {
         if (machine.get() instanceof DurableStateMachine) {
             return;
         }
+        // The replay changes the machine, so a node must refuse it afterwards.
+        program.state().ifPresent(typed -> typed.use()
+                .claim(config.name(), () -> false, data.state().orElseThrow(), false));
         RaftConfig member = RaftConfig.builder(data.birth().self(), data.birth().cluster())
                 .name(config.name())
                 .incarnation(data.incarnation())

@@ -3,6 +3,10 @@ package io.raftlite.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftlite.Bootstrap;
 import io.raftlite.node.NodeConfig;
 import java.net.URI;
@@ -11,9 +15,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class EnvironmentConfigTest {
     private final Map<String, String> variables = new HashMap<>(Map.of(
@@ -36,6 +42,21 @@ class EnvironmentConfigTest {
         assertThat(config.members()).hasSize(3);
         assertThat(config.data()).isEqualTo(Path.of("/data/raft"));
         assertThat(config.settings().bootstrap()).isEqualTo(Bootstrap.ALL);
+    }
+
+    @Test
+    @Tag("jvm")
+    void an_unknown_variable_is_not_dropped_in_silence() {
+        variables.put("RAFT_SOMETHING_NEW", "1");
+        Logger logger = (Logger) LoggerFactory.getLogger(NodeConfig.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.WARN);
+
+        var unused = NodeConfig.fromEnvironment(variables);
+
+        assertThat(lines.list).singleElement().asString().contains("RAFT_SOMETHING_NEW is ignored");
     }
 
     @Test
