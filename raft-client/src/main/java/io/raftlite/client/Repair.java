@@ -59,7 +59,8 @@ public record Repair(
             }
         }
         if (!blocked.isEmpty()) {
-            lines.add(member + DisplayText.inGroups(List.copyOf(blocked)) + ": it cannot be repaired now");
+            lines.add(member + DisplayText.inGroups(List.copyOf(blocked))
+                    + ": it cannot be repaired yet, so the repair tries that again at its end");
         }
         return lines;
     }

@@ -58,6 +58,11 @@ class UndoRecoveryTest {
         type(steps.get(MOVE_ASIDE));
         cluster.startSettled();
         recoverByMistake();
+        // C still responds for orders, but a node that joined it would be in the old cluster.
+        assertThat(awaitDoctor(text -> text.contains("start a new node") && text.contains("from before the recovery")))
+                .contains("if the recovery was a mistake, follow docs/reference/recovery.md")
+                .doesNotContain(
+                        LOST.stream().map(name -> "--join " + cluster.url(name)).toArray(String[]::new));
 
         cluster.process("D").terminate();
         // The copy at E then needs the shared log.

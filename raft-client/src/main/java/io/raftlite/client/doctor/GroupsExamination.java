@@ -235,6 +235,12 @@ public final class GroupsExamination {
                 .toList();
     }
 
+    /** A node that a recovery has left behind may still respond for a group that kept its majority, but a new node must not join it. */
+    private boolean isOfThisCluster(StatusReport node) {
+        return find(replicas.getOrDefault(node.url(), List.of()), NodeState::isForeign)
+                .isEmpty();
+    }
+
     private Optional<Group> catalog() {
         return groups.all().stream().filter(Group::isCatalog).findFirst();
     }
@@ -245,6 +251,7 @@ public final class GroupsExamination {
                 overview.nodes().stream().anyMatch(node -> !node.zone().isEmpty());
         String named = zone.isEmpty() && hasZones ? MemberAdvice.ANY_ZONE : zone;
         return survivors().stream()
+                .filter(this::isOfThisCluster)
                 .findFirst()
                 .filter(contact -> catalog().isPresent())
                 .map(contact -> "start a new node: "

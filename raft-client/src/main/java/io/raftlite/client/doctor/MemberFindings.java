@@ -79,7 +79,9 @@ final class MemberFindings {
             case LEFT_BEHIND ->
                 problem(
                         node.label() + " " + node.problem(),
-                        "stop it, and keep its directory; to add it as a new member, move that aside, and start it with --join");
+                        "stop it, and keep its directory; if the recovery was a mistake, follow "
+                                + RecoveryFindings.UNDO
+                                + " to return to its data; else move the directory aside, and start it with --join as a new member");
             case FOREIGN ->
                 problem(
                         node.label() + " " + node.problem(),

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Says what to do about the plan of a recovery that survivors have stored, and not applied, and about the nodes that one has left out. */
 final class RecoveryFindings {
-    private static final String UNDO = "docs/reference/recovery.md#undo-a-mistaken-recovery";
+    static final String UNDO = "docs/reference/recovery.md#undo-a-mistaken-recovery";
 
     static final String CHOOSE_SIDE = "after a mistake, follow " + UNDO
             + ", because the recovered nodes may have the only current copies of some groups;"
