@@ -92,7 +92,12 @@ public record BackupHeader(String clusterName, String origin) {
 
     /** Returns the index above which another log continues with this backup, if several nodes must compute the same. */
     public long resumeIndex() {
-        return index() + INDEX_GAP;
+        return resumeIndexOf(index());
+    }
+
+    /** Returns {@link #resumeIndex()} of a backup with this last index. */
+    public static long resumeIndexOf(long index) {
+        return index + INDEX_GAP;
     }
 
     /** Returns whether a log with this index has received the backup of another one. Commands alone do not get it that far. */

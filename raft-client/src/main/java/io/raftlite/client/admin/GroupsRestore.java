@@ -12,6 +12,7 @@ import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
 import io.raftlite.placement.Overview;
 import io.raftlite.placement.Planner;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.OverviewResponse;
 import java.io.IOException;
@@ -168,7 +169,9 @@ public final class GroupsRestore {
                 long index = StatusCollector.status(members)
                         .leader()
                         .map(NodeStatus::commitIndex)
-                        .orElse(0L);
+                        // The leader may be changing. The group has begun above its backup in any case.
+                        .orElseGet(() ->
+                                BackupHeader.resumeIndexOf(item.origin().index().orElse(0L)));
                 OptionalLong keys = item.header().keys().map(OptionalLong::of).orElse(OptionalLong.empty());
                 return new Outcome(Optional.of(new Restored(index, keys)), names(nodes));
             }
