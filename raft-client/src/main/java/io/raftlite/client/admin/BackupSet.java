@@ -176,7 +176,10 @@ public record BackupSet(
     /** Reads the header of one backup. */
     public static Item item(String group, Path file) throws IOException {
         BackupFile header = BackupFile.read(file);
-        Optional<Instant> scheduled = timeInName(file);
+        // A node that writes the log time also writes the date. So this file is from "data backup", whatever its name.
+        boolean isReplayed =
+                header.origin().logTimeMillis() != 0 && header.origin().time().isEmpty();
+        Optional<Instant> scheduled = isReplayed ? Optional.empty() : timeInName(file);
         Instant time = header.origin()
                 .time()
                 .or(() -> scheduled)

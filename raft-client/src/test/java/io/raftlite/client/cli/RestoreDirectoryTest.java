@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,21 @@ class RestoreDirectoryTest {
 
         assertThat(cli.err()).contains("orders: hint: add the directory of the node B", "add --partial");
         assertThat(node.received("/groups/accounts/api/v1/restore")).isEmpty();
+    }
+
+    @Test
+    void a_new_group_that_is_changing_its_leader_causes_no_warning_about_fencing_tokens() throws IOException {
+        backup("accounts/A-c-20260301T120000Z.raft", "accounts log=1 index=9");
+        Files.writeString(directory.resolve("groups-A-11.json"), """
+            {"node":"A","origin":"k log=11 index=5","groups":[{"name":"accounts","id":"accounts","kind":"bank","nodes":["A"]}]}""");
+        node.on("/groups", new FakeNode.Response(200, "{\"groups\":[],\"catalogIndex\":5}"));
+        node.on("/api/v1/groups", new FakeNode.Response(200, "{\"index\":5,\"groups\":[]}"));
+        node.on("/api/v1/restore/accounts", new FakeNode.Response(200, "{\"done\":true}"));
+        node.on("/groups/accounts/api/v1/status", new FakeNode.Response(200, "{\"id\":\"A\",\"role\":\"follower\"}"));
+
+        assertThat(cli.run("restore", directory.toString())).as(cli::err).isZero();
+
+        assertThat(cli.out() + cli.err()).contains("index 1000000000009").doesNotContain("fencing tokens");
     }
 
     @Test
@@ -164,6 +180,16 @@ class RestoreDirectoryTest {
     void max_age_does_not_trust_the_time_of_a_copied_file() throws IOException {
         assertThat(cli.run("backup", "--verify", "--max-age", "2d", backup("copy.raft", "c index=5")))
                 .isEqualTo(ExitCode.NEGATIVE_RESULT);
+
+        assertThat(cli.out()).contains("it has no date");
+    }
+
+    @Test
+    void a_replayed_backup_does_not_pass_for_a_recent_one_under_the_name_of_a_scheduled_one() throws IOException {
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
+        String file = backup("A-c-" + now + ".raft", "c log=1 logTime=9 index=5");
+
+        assertThat(cli.run("backup", "--verify", "--max-age", "2d", file)).isEqualTo(ExitCode.NEGATIVE_RESULT);
 
         assertThat(cli.out()).contains("it has no date");
     }

@@ -34,7 +34,8 @@ final class DataCommand {
 
     static CommandSpec spec() {
         CommandSpec spec = CommandSpecs.command(
-                "data inspect data/A", "Inspects the data directory of a stopped node. Nothing is changed.");
+                "data inspect data/A",
+                "Inspects the data directory of a stopped node, or makes a backup from it. Nothing is changed.");
         spec.addSubcommand(
                 "inspect", spec("inspect", "Lists the content of the directory, and what is incomplete or damaged."));
         spec.addSubcommand(
@@ -42,7 +43,12 @@ final class DataCommand {
                 spec(
                         "verify",
                         "Reads every byte, and looks for damage. The exit code is 0 if there is none, else 1. An incomplete last write is no damage."));
-        spec.addSubcommand("dump", spec("dump", "Lists the entries of the log."));
+        CommandSpec dump = spec(
+                "dump",
+                "Lists the entries of the log. A search prints the index, the age and the start of each entry that it finds.");
+        LogSearch.addOptions(dump);
+        spec.addSubcommand("dump", dump);
+        spec.addSubcommand("backup", DataBackupCommand.spec());
         return spec;
     }
 
@@ -59,17 +65,18 @@ final class DataCommand {
 
     static int run(CommandLine.ParseResult parsed, PrintWriter out) throws IOException {
         if (!parsed.hasSubcommand()) {
-            throw new IllegalArgumentException("data needs one of the words inspect, verify and dump");
+            throw new IllegalArgumentException("data needs one of the words inspect, verify, dump and backup");
         }
         CommandLine.ParseResult command = parsed.subcommand();
         Path directory = command.matchedPositionalValue(0, Path.of(""));
         boolean json = command.hasMatchedOption("--json");
+        Optional<LogSearch> search = LogSearch.of(command);
         LogSetup.apply("error", "text");
         String name = command.commandSpec().name();
         if (GroupsDirectory.isOfGroups(directory)) {
-            if (name.equals("dump")) {
+            if (name.equals("dump") || name.equals("backup")) {
                 throw new IllegalArgumentException(
-                        "each group of this node has its own log; name one, as in: raft-node data dump "
+                        "each group of this node has its own log; name one, as in: raft-node data " + name + " "
                                 + ShellWord.of(GroupsDirectory.of(directory, "NAME")));
             }
             return reportGroups(directory, new Report(name.equals("verify"), json, out));
@@ -77,7 +84,14 @@ final class DataCommand {
         try (OfflineData data = OfflineData.open(directory)) {
             if (name.equals("dump")) {
                 LogDump dump = new LogDump(directory, json);
+                if (search.isPresent()) {
+                    return exitCode(dump.search(data, search.get(), out));
+                }
                 data.forEachEntry(entry -> out.println(dump.line(entry)));
+                return CommandLine.ExitCode.OK;
+            }
+            if (name.equals("backup")) {
+                DataBackupCommand.run(command, directory, data, out);
                 return CommandLine.ExitCode.OK;
             }
             return exitCode(new Report(name.equals("verify"), json, out).print("", directory, data));

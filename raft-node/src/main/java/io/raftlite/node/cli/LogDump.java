@@ -2,24 +2,30 @@ package io.raftlite.node.cli;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonObject;
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
+import io.raftlite.node.backup.LogReplay;
 import io.raftlite.node.kv.CommandFormatter;
+import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.ProgramFiles;
 import io.raftlite.version.ProgramStore;
 import io.raftlite.version.Schema;
 import io.raftlite.version.ValueFormatter;
 import io.raftlite.version.VersionEntry;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import okio.ByteString;
 
@@ -27,12 +33,15 @@ import okio.ByteString;
 final class LogDump {
     private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
     private static final int MAX_DESCRIPTION_CHARS = 10_000;
+    private static final int MAX_SUMMARY_CHARS = 200;
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
+    private final Path directory;
     private final Optional<Schema> commandSchema;
     private final boolean json;
 
     LogDump(Path directory, boolean json) {
+        this.directory = directory;
         this.commandSchema = readCommandSchema(directory);
         this.json = json;
     }
@@ -81,6 +90,67 @@ final class LogDump {
         payload.append(text.isPresent() ? "" : "base64:").append(content);
         description.ifPresent(known -> payload.append('\t').append(escape(known)));
         return (entry.index() + "\t" + entry.term() + "\t" + type + "\t" + payload).stripTrailing();
+    }
+
+    /** Prints the entries that a search finds, and returns whether there are any. */
+    boolean search(OfflineData data, LogSearch search, PrintWriter out) throws IOException {
+        AtomicLong found = new AtomicLong();
+        long lastMillis = data.state()
+                .map(log -> log.tail().isEmpty()
+                        ? log.base().timeMillis()
+                        : log.tail().get(log.tail().size() - 1).timeMillis())
+                .orElse(0L);
+        data.forEachEntry(entry -> find(entry, Duration.ofMillis(Math.max(0, lastMillis - entry.timeMillis())), search)
+                .ifPresent(line -> {
+                    found.incrementAndGet();
+                    out.println(line);
+                }));
+        if (!json) {
+            out.println(found + " found; " + new LogReplay(directory, data).describeRange());
+        }
+        return found.get() > 0;
+    }
+
+    /** Returns the line of an entry that a search finds: its index, its age and the start of its command. JSON has the whole entry. */
+    private Optional<String> find(Entry entry, Duration age, LogSearch search) {
+        if (!search.matchesAge(age)) {
+            return Optional.empty();
+        }
+        ByteBuffer command = entry.payload().duplicate();
+        boolean isCommand = VersionEntry.versionOf(entry) == VersionEntry.NONE
+                && switch (entry.type()) {
+                    case COMMAND, SESSION_COMMAND, KEYED_COMMAND -> true;
+                    case NO_OP, CONFIGURATION, REGISTER -> false;
+                };
+        if (isCommand) {
+            var unused = readOrigin(entry.type(), command);
+        }
+        if (search.needsCommand() && !(isCommand && search.matches(command, () -> summary(entry.type(), command)))) {
+            return Optional.empty();
+        }
+        if (json) {
+            JsonObject fields = JSON.fromJson(line(entry), JsonObject.class);
+            fields.addProperty("ageMillis", age.toMillis());
+            return Optional.of(JSON.toJson(fields));
+        }
+        String what = isCommand ? summary(entry.type(), command) : line(entry).split("\t", 3)[2];
+        String start = what.codePointCount(0, what.length()) > MAX_SUMMARY_CHARS
+                ? what.substring(0, what.offsetByCodePoints(0, MAX_SUMMARY_CHARS)) + "…"
+                : what;
+        return Optional.of(String.format(
+                Locale.ROOT,
+                "%d\t-%d:%02d:%02d\t%s",
+                entry.index(),
+                age.toHours(),
+                age.toMinutesPart(),
+                age.toSecondsPart(),
+                escape(start.replace('\t', ' '))));
+    }
+
+    private String summary(Entry.Type type, ByteBuffer command) {
+        return describe(type, command.slice())
+                .or(() -> text(type, command.slice()))
+                .orElseGet(() -> "(" + command.remaining() + " bytes)");
     }
 
     private Optional<String> describe(Entry.Type type, ByteBuffer command) {

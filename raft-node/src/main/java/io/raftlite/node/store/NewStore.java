@@ -6,6 +6,7 @@ import io.raftlite.node.route.MemoryBudgets;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.HttpHandler;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -15,6 +16,16 @@ import java.util.function.Function;
  * @param release is called when the node has stopped, or has failed to start
  */
 public record NewStore(StateMachine machine, Function<ServedNode, HttpHandler> routes, Runnable release) {
+    /** Creates the machine of a store for a replay outside a node. Only the heap limits its size. */
+    public static StateMachine forReplay() {
+        StoreBudgets budgets = new StoreBudgets();
+        return new StoreMachine(
+                new StoreCapacity("replay", () -> Long.MAX_VALUE, new AtomicLong()),
+                new ChangeHistory(budgets.history()),
+                budgets,
+                MemoryBudgets.ofHeap());
+    }
+
     /**
      * Creates one more store of a node.
      *

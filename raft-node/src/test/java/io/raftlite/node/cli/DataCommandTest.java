@@ -187,7 +187,7 @@ class DataCommandTest {
         assertThat(run("data", "inspect", directory.resolve("none").toString())).isEqualTo(1);
         assertThat(err.toString()).contains("no file 'identity'");
         assertThat(run("data")).isEqualTo(2);
-        assertThat(err.toString()).contains("inspect, verify and dump");
+        assertThat(err.toString()).contains("inspect, verify, dump and backup");
         assertThat(run("data", "inspekt")).isEqualTo(2);
         assertThat(err.toString()).contains("did you mean inspect?");
     }

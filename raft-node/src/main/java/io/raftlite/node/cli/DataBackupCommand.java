@@ -1,0 +1,73 @@
+package io.raftlite.node.cli;
+
+import io.raftlite.node.backup.LogReplay;
+import io.raftlite.node.storage.OfflineData;
+import io.raftlite.node.storage.ProgramFiles;
+import io.raftlite.node.store.NewStore;
+import io.raftlite.version.ProgramStore;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** {@code raft-node data backup}: writes a backup of the store from the directory of a stopped member, also of an earlier state. */
+final class DataBackupCommand {
+    private static final String BEFORE = "--before";
+
+    private DataBackupCommand() {}
+
+    static CommandSpec spec() {
+        CommandSpec spec = CommandSpecs.command(
+                "data backup data/B --before 4711 before.raft",
+                "Writes a backup of the store, as it was before an entry of the log.",
+                "It reaches back to the member's last snapshot. 'data dump' finds the index.");
+        spec.addPositional(
+                CommandSpecs.directory("the data directory of the node; with groups, its groups/NAME").toBuilder()
+                        .index("0")
+                        .build());
+        spec.addPositional(PositionalParamSpec.builder()
+                .type(Path.class)
+                .index("1")
+                .arity("1")
+                .paramLabel("FILE")
+                .description("a new file for the backup")
+                .build());
+        spec.addOption(CommandSpecs.option(
+                BEFORE,
+                long.class,
+                "INDEX",
+                "the first entry to leave out [the first that is not known to be committed]"));
+        return spec;
+    }
+
+    static void run(CommandLine.ParseResult command, Path directory, OfflineData data, PrintWriter out)
+            throws IOException {
+        requireStore(directory, data);
+        Path file = command.matchedPositionalValue(1, Path.of(""));
+        LogReplay replay = new LogReplay(directory, data);
+        long before = command.matchedOptionValue(BEFORE, replay.committedIndex() + 1);
+        replay.write(NewStore.forReplay(), before, file);
+        out.println(file + ": a backup of the cluster " + data.birth().clusterName() + " up to index " + (before - 1));
+        if (!command.hasMatchedOption(BEFORE) && replay.lastIndex() >= before) {
+            out.println("note: it lacks the entries from " + before + " to " + replay.lastIndex()
+                    + ", which this member does not know to be committed; they may have been acknowledged");
+        }
+    }
+
+    /** The store accepts any bytes in a replay, so it would write a useless backup of another state machine. */
+    private static void requireStore(Path directory, OfflineData data) throws IOException {
+        if (data.birth().clusterName().endsWith("/_catalog")) {
+            throw new IOException("the catalog has no backups; name the directory of another group");
+        }
+        Optional<ProgramStore> program = ProgramFiles.in(directory);
+        if (!data.needsDatabase()
+                && program.isPresent()
+                && program.get().program().isPresent()) {
+            throw new IOException("this member runs a program's own state machine, which only that program can replay:"
+                    + " call OfflineBackup.writeBefore there, unless its state is in a database");
+        }
+    }
+}
