@@ -8,6 +8,7 @@ import io.raftlite.SnapshotMeta;
 import io.raftlite.common.AtomicFile;
 import io.raftlite.common.DirectMemory;
 import io.raftlite.driver.MemberAssembly;
+import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.ProgramFiles;
 import io.raftlite.replica.DurableStateMachine;
@@ -16,6 +17,7 @@ import io.raftlite.replica.StateMachine;
 import io.raftlite.version.ApplyObserver;
 import io.raftlite.version.Program;
 import io.raftlite.version.ProgramGuard;
+import io.raftlite.version.Schema;
 import io.raftlite.version.SnapshotHead;
 import io.raftlite.version.VersionEntry;
 import java.io.IOException;
@@ -41,6 +43,9 @@ import java.util.function.Consumer;
  * continues far above all fencing tokens of this log, like that of any backup without a date.
  */
 public final class LogReplay {
+    private static final String HAS_DATABASE =
+            "the state of this member is in a database, which has no earlier state; restore a backup instead";
+
     private final Path directory;
     private final OfflineData data;
     private final RecoveredState log;
@@ -56,6 +61,13 @@ public final class LogReplay {
         this.log = data.state()
                 .orElseThrow(() -> new IOException("cannot replay " + directory + ": "
                         + data.damage().get(0) + "; use the directory of another member"));
+    }
+
+    /** Throws if the member's state is in a database, whether or not it has taken a snapshot yet. */
+    public void requireStateInMemory() throws IOException {
+        if (data.needsDatabase() || Files.isDirectory(directory.resolve(StateDirectory.NAME))) {
+            throw new IOException(HAS_DATABASE);
+        }
     }
 
     /** Returns the last index that this member knows to be committed. */
@@ -80,10 +92,21 @@ public final class LogReplay {
      * @throws IOException saying what to do, if that state cannot be had, or the file exists
      */
     public void write(StateMachine machine, long before, Path file) throws IOException {
-        if (machine instanceof DurableStateMachine || data.needsDatabase()) {
-            throw new IOException(
-                    "the state of this member is in a database, which has no earlier state; restore a backup instead");
+        write(machine, before, file, hasVersion -> {});
+    }
+
+    /** Judges the machine after the replay, and throws to keep the file from being written. */
+    public interface ResultCheck {
+        /** @param hasVersion whether the version of the group has ever risen */
+        void require(boolean hasVersion) throws IOException;
+    }
+
+    /** Like {@link #write(StateMachine, long, Path)}, with a check before the file is written. */
+    public void write(StateMachine machine, long before, Path file, ResultCheck check) throws IOException {
+        if (machine instanceof DurableStateMachine) {
+            throw new IOException(HAS_DATABASE);
         }
+        requireStateInMemory();
         requireInRange(before);
         Path spool = Objects.requireNonNull(file.toAbsolutePath().getParent());
         // The replay may take minutes, so these come first.
@@ -99,6 +122,7 @@ public final class LogReplay {
         RestorableMachine restorable = new RestorableMachine(data.birth().self().value(), machine, spool, false);
         try {
             replay(restorable, before);
+            check.require(hasRisen);
             Backup backup = new Backup(
                     data.birth().clusterName(),
                     origin(machine, restorable, before - 1),
@@ -127,7 +151,11 @@ public final class LogReplay {
     /** Refuses a program that would misread the log, and a machine that is in use. */
     private void requireReads(StateMachine machine) throws IOException {
         Program program = MemberAssembly.programOf(machine, false);
-        var unused = ProgramGuard.Start.read(program, ProgramFiles.in(directory), 0);
+        ProgramGuard.Start start = ProgramGuard.Start.read(program, ProgramFiles.in(directory), 0);
+        if (program.state().isEmpty() && !start.before().schema().equals(Schema.NONE)) {
+            throw new IOException("this member has run a TypedMachine, and "
+                    + machine.getClass().getName() + " is none; give the member's own machine");
+        }
         program.state().ifPresent(typed -> typed.use().claim(data.birth().self().value(), () -> false, log, false));
     }
 
@@ -171,7 +199,7 @@ public final class LogReplay {
         }
     }
 
-    /** Returns the fields that {@link NodeBackups} would have written at that index, without the date and the idempotency keys. */
+    /** Returns the fields that {@link NodeBackups} would have written at that index, without the date, the idempotency keys and what only the catalog knows. */
     private String origin(StateMachine machine, RestorableMachine replayed, long index) {
         Configuration members = data.configuration().orElseThrow();
         boolean namesVersion = hasRisen && !(machine instanceof SelfRestoringMachine own && own.fitsExistingVersion());

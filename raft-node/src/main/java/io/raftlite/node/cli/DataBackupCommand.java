@@ -1,9 +1,11 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.backup.LogReplay;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.ProgramFiles;
 import io.raftlite.node.store.NewStore;
+import io.raftlite.replica.StateMachine;
 import io.raftlite.version.ProgramStore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +18,10 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** {@code raft-node data backup}: writes a backup of the store from the directory of a stopped member, also of an earlier state. */
 final class DataBackupCommand {
     private static final String BEFORE = "--before";
+
+    private static final String OWN_MACHINE =
+            "this member runs a program's own state machine, which only that program can replay:"
+                    + " call OfflineBackup.writeBefore there";
 
     private DataBackupCommand() {}
 
@@ -45,11 +51,18 @@ final class DataBackupCommand {
 
     static void run(CommandLine.ParseResult command, Path directory, OfflineData data, PrintWriter out)
             throws IOException {
-        requireStore(directory, data);
         Path file = command.matchedPositionalValue(1, Path.of(""));
         LogReplay replay = new LogReplay(directory, data);
+        replay.requireStateInMemory();
+        requireStore(directory, data);
         long before = command.matchedOptionValue(BEFORE, replay.committedIndex() + 1);
-        replay.write(NewStore.forReplay(), before, file);
+        StateMachine store = NewStore.forReplay();
+        replay.write(store, before, file, hasVersion -> {
+            // A machine on bytes without versions leaves no file that names it. But its commands set no key.
+            if (!hasVersion && ((StoreReport) store).size().keys() == 0) {
+                throw new IOException("the replay gives no key, so the store was empty then, or " + OWN_MACHINE);
+            }
+        });
         out.println(file + ": a backup of the cluster " + data.birth().clusterName() + " up to index " + (before - 1));
         if (!command.hasMatchedOption(BEFORE) && replay.lastIndex() >= before) {
             out.println("note: it lacks the entries from " + before + " to " + replay.lastIndex()
@@ -63,11 +76,8 @@ final class DataBackupCommand {
             throw new IOException("the catalog has no backups; name the directory of another group");
         }
         Optional<ProgramStore> program = ProgramFiles.in(directory);
-        if (!data.needsDatabase()
-                && program.isPresent()
-                && program.get().program().isPresent()) {
-            throw new IOException("this member runs a program's own state machine, which only that program can replay:"
-                    + " call OfflineBackup.writeBefore there, unless its state is in a database");
+        if (program.isPresent() && program.get().program().isPresent()) {
+            throw new IOException(OWN_MACHINE);
         }
     }
 }

@@ -2,10 +2,15 @@ package io.raftlite.node.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.node.OfflineBackup;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.state.StateDirectory;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupOrigin;
@@ -14,12 +19,17 @@ import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Step;
 import io.raftlite.replica.Origin;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,6 +214,96 @@ class DataBackupTest {
                 .isZero();
 
         assertSameBackup(directory.resolve("replayed"), live);
+        assertThat(run("data", "dump", data(), "--key", "never-set")).isZero();
+        assertThat(output).contains("RESTORE", "1 found");
+    }
+
+    @Test
+    void ages_count_back_from_the_last_entry_and_the_backup_has_the_time_of_its_own() throws Exception {
+        try (RaftNode node = RaftNode.start(config())) {
+            submit(node, "SET first=1");
+            long firstMillis = node.readWithTime(now -> now).join();
+            do {
+                submit(node, "SET later=2");
+            } while (node.readWithTime(now -> now).join() < firstMillis + 2);
+            submit(node, "SET last=3");
+        }
+        JsonObject first = find("first");
+        JsonObject last = find("last");
+        long age = first.get("ageMillis").getAsLong();
+
+        assertThat(age)
+                .isPositive()
+                .isEqualTo(last.get("timeMillis").getAsLong()
+                        - first.get("timeMillis").getAsLong());
+        assertThat(run("data", "dump", data(), "--key", "first", "--since", (age - 1) + "ms"))
+                .isEqualTo(1);
+        assertThat(run("data", "dump", data(), "--key", "first", "--since", age + "ms", "--until", age + "ms"))
+                .isZero();
+        assertThat(run("data", "dump", data(), "--key", "first", "--until", (age + 1) + "ms"))
+                .isEqualTo(1);
+
+        Path file = directory.resolve("backup");
+        assertThat(run("data", "backup", data(), "--before", first.get("index").getAsLong() + 1, file))
+                .isZero();
+        assertThat(BackupFormat.verify(file).logTimeMillis())
+                .isEqualTo(first.get("timeMillis").getAsLong());
+    }
+
+    private JsonObject find(String key) {
+        assertThat(run("data", "dump", data(), "--json", "--key", key)).isZero();
+        return JsonParser.parseString(output).getAsJsonObject();
+    }
+
+    @Test
+    void the_directory_of_a_machine_on_bytes_or_of_a_database_is_refused() throws Exception {
+        try (RaftNode node = RaftNode.start(config(), new Sum())) {
+            for (int i = 0; i < 3; i++) {
+                node.submit(ByteBuffer.allocate(Long.BYTES).putLong(0, 7)).join();
+            }
+        }
+        Path file = directory.resolve("backup");
+
+        assertThat(run("data", "backup", data(), file)).isEqualTo(1);
+        assertThat(output).contains("the replay gives no key", "OfflineBackup.writeBefore");
+
+        Files.createDirectory(data().resolve(StateDirectory.NAME));
+        assertThat(run("data", "backup", data(), file)).isEqualTo(1);
+        assertThat(output).contains("is in a database");
+        assertThat(file).doesNotExist();
+    }
+
+    /** Adds the numbers in its commands. */
+    private static final class Sum implements StateMachine {
+        private long total;
+
+        @Override
+        public ByteBuffer apply(long index, ByteBuffer command) {
+            total += command.getLong();
+            return ByteBuffer.allocate(0);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long copy = total;
+            return out -> new DataOutputStream(out).writeLong(copy);
+        }
+
+        @Override
+        public void restore(InputStream snapshot) throws IOException {
+            total = new DataInputStream(snapshot).readLong();
+        }
+    }
+
+    @Test
+    void the_catalog_and_a_whole_node_with_groups_are_refused() throws Exception {
+        RaftGroups.builder(config()).stores().start().close();
+
+        assertThat(run("data", "backup", data().resolve("groups/_catalog"), directory.resolve("a")))
+                .isEqualTo(1);
+        assertThat(output).contains("the catalog has no backups");
+        assertThat(run("data", "backup", data(), directory.resolve("a"))).isEqualTo(2);
+        assertThat(output).contains("raft-node data backup", "NAME");
     }
 
     @Test
@@ -274,6 +374,9 @@ class DataBackupTest {
 
         assertThat(run("data", "backup", data(), directory.resolve("a"))).isEqualTo(1);
         assertThat(output).contains("OfflineBackup.writeBefore");
+        assertThatIOException()
+                .isThrownBy(() -> OfflineBackup.write(data(), new Sum(), directory.resolve("a")))
+                .withMessageContaining("has run a TypedMachine");
         assertThat(run("data", "dump", data(), "--text", "title=")).isZero();
         assertThat(output).contains("first", "second", "2 found");
     }
