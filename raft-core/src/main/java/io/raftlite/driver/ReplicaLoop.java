@@ -295,6 +295,9 @@ public abstract class ReplicaLoop implements Executor {
     private void end(Replica driven, @Nullable Throwable failure) {
         cause = failure;
         stopping = true;
+        if (member != null) {
+            member.releaseMachine();
+        }
         try {
             if (failure != null) {
                 halted(failure);

@@ -4,7 +4,6 @@ import io.raftlite.EntryId;
 import io.raftlite.RecoveredState;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * Keeps the object of a typed machine from applying a log twice, as when a program gives the same singleton to two members, or to a
@@ -18,7 +17,7 @@ public final class MachineUse {
 
     // Guarded by this.
     private String member = "";
-    private BooleanSupplier isRunning = () -> false;
+    private boolean isClaimed;
     private Optional<StateDigest> initial = Optional.empty();
 
     /** The log whose entries have changed the state; 0 if it is not known. */
@@ -39,7 +38,7 @@ public final class MachineUse {
 
     /** Throws {@link IllegalArgumentException} if a member runs with this machine. */
     public synchronized void requireFree() {
-        if (isRunning.getAsBoolean()) {
+        if (isClaimed) {
             throw new IllegalArgumentException(
                     "this " + machine + " is already the state machine of the running member " + member
                             + ", so it would apply each command twice: give each member a new one");
@@ -61,7 +60,7 @@ public final class MachineUse {
      *
      * @param hasDatabase whether the state is on disk, where it records which entries it has applied
      */
-    public synchronized void claim(String name, BooleanSupplier runs, RecoveredState log, boolean hasDatabase) {
+    public synchronized void claim(String name, RecoveredState log, boolean hasDatabase) {
         requireFree();
         requireFitFor(log);
         if (!isChanged && !hasDatabase) {
@@ -70,9 +69,20 @@ public final class MachineUse {
             changedByLog = logId;
         }
         member = name;
-        isRunning = runs;
+        isClaimed = true;
         logId = 0;
         isBeforeFirstChange = !hasDatabase;
+    }
+
+    /** Ends the claim, because the member has stopped, or has failed to start. */
+    public synchronized void release() {
+        isClaimed = false;
+    }
+
+    /** Takes the machine for a replay outside a member, so that no member takes it for a new one afterwards. Throws like {@link #claim}. */
+    public synchronized void claimForReplay(RecoveredState log) {
+        claim("", log, false);
+        release();
     }
 
     /** Notes the identity of the member's log. */

@@ -32,9 +32,10 @@ class MachineUseTest {
     });
 
     private void run(boolean hasDatabase) {
-        use.claim("A", () -> false, LOG, hasDatabase);
+        use.claim("A", LOG, hasDatabase);
         use.applying();
         state++;
+        use.release();
     }
 
     @Test

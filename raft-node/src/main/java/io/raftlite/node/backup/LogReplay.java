@@ -156,7 +156,7 @@ public final class LogReplay {
             throw new IOException("this member has run a TypedMachine, and "
                     + machine.getClass().getName() + " is none; give the member's own machine");
         }
-        program.state().ifPresent(typed -> typed.use().claim(data.birth().self().value(), () -> false, log, false));
+        program.state().ifPresent(typed -> typed.use().claimForReplay(log));
     }
 
     private void replay(RestorableMachine machine, long before) throws IOException {

@@ -67,8 +67,8 @@ public record StartCheck(Optional<StateMachine> machine) {
             return;
         }
         // The replay changes the machine, so a node must refuse it afterwards.
-        program.state().ifPresent(typed -> typed.use()
-                .claim(config.name(), () -> false, data.state().orElseThrow(), false));
+        program.state()
+                .ifPresent(typed -> typed.use().claimForReplay(data.state().orElseThrow()));
         RaftConfig member = RaftConfig.builder(data.birth().self(), data.birth().cluster())
                 .name(config.name())
                 .incarnation(data.incarnation())
