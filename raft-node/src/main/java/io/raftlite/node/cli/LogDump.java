@@ -95,12 +95,9 @@ final class LogDump {
     /** Prints the entries that a search finds, and returns whether there are any. */
     boolean search(OfflineData data, LogSearch search, PrintWriter out) throws IOException {
         AtomicLong found = new AtomicLong();
-        long lastMillis = data.state()
-                .map(log -> log.tail().isEmpty()
-                        ? log.base().timeMillis()
-                        : log.tail().get(log.tail().size() - 1).timeMillis())
-                .orElse(0L);
-        data.forEachEntry(entry -> find(entry, Duration.ofMillis(Math.max(0, lastMillis - entry.timeMillis())), search)
+        AtomicLong lastMillis = new AtomicLong();
+        data.forEachEntry(entry -> lastMillis.set(entry.timeMillis()));
+        data.forEachEntry(entry -> find(entry, Duration.ofMillis(lastMillis.get() - entry.timeMillis()), search)
                 .ifPresent(line -> {
                     found.incrementAndGet();
                     out.println(line);
