@@ -126,11 +126,11 @@ public final class MachineUse {
         return initial.get().matches(now.get());
     }
 
-    /** Returns the digest of the state; empty if the machine has no state yet. */
+    /** Returns the digest of the state; empty if the machine has none yet, or cannot write it. That must not stop a start. */
     private Optional<StateDigest> digest() {
         try {
             return Optional.of(StateDigest.of(EntryId.ZERO, Schema.NONE, state));
-        } catch (IOException | RuntimeException noState) {
+        } catch (IOException | RuntimeException | Error noState) {
             return Optional.empty();
         }
     }
