@@ -97,7 +97,7 @@ public final class LogReplay {
 
     /** Judges the machine after the replay, and throws to keep the file from being written. */
     public interface ResultCheck {
-        /** @param hasVersion whether the version of the group has ever risen */
+        /** Accepts or refuses the result; {@code hasVersion} says whether the version of the group has ever risen. */
         void require(boolean hasVersion) throws IOException;
     }
 
