@@ -27,7 +27,16 @@ public record Backup(String clusterName, String origin, Snapshot content) {
 
     /** Returns the origin text for the state of a cluster at {@code index}; {@code logId} is 0 if it is unknown. */
     public static String origin(String cluster, long logId, Instant time, long logTimeMillis, long index) {
-        return cluster + (logId == 0 ? "" : " log=" + logId) + " time=" + time.truncatedTo(ChronoUnit.SECONDS)
+        return origin(cluster, logId, " time=" + time.truncatedTo(ChronoUnit.SECONDS), logTimeMillis, index);
+    }
+
+    /** Like {@link #origin(String, long, Instant, long, long)}, without a date. */
+    static String undatedOrigin(String cluster, long logId, long logTimeMillis, long index) {
+        return origin(cluster, logId, "", logTimeMillis, index);
+    }
+
+    private static String origin(String cluster, long logId, String dateField, long logTimeMillis, long index) {
+        return cluster + (logId == 0 ? "" : " log=" + logId) + dateField
                 + (logTimeMillis == 0 ? "" : " logTime=" + logTimeMillis) + " index=" + index;
     }
 

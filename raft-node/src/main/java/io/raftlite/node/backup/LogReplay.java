@@ -138,7 +138,7 @@ public final class LogReplay {
     }
 
     private void requireInRange(long before) throws IOException {
-        if (before <= log.base().index() || before < 1) {
+        if (before <= log.base().index()) {
             throw new IOException("the log no longer has the state before index " + before + ": " + describeRange()
                     + ". Another member may have an older snapshot; else restore a backup");
         }
@@ -170,15 +170,8 @@ public final class LogReplay {
         }
         RaftConfig member =
                 RaftConfig.builder(data.birth().self(), data.birth().cluster()).build();
-        try (InputStream content = data.baseContent()) {
-            Consumer<Entry> applier =
-                    Replica.dryRun(member, machine, machine::restoreIndex, ApplyObserver.NONE, base, content);
-            data.forEachEntry(entry -> {
-                if (entry.index() > base.index() && entry.index() < before) {
-                    applier.accept(entry);
-                    note(entry);
-                }
-            });
+        try {
+            applyLog(data, member, machine, ApplyObserver.NONE, before, this::note);
         } catch (RuntimeException halt) {
             throw new IOException(
                     "the replay fails: " + halt.getMessage()
@@ -187,28 +180,53 @@ public final class LogReplay {
         }
     }
 
+    /**
+     * Gives a machine the snapshot of an undamaged member, and then its entries before an index, as {@link Replica#dryRun} does.
+     *
+     * @param applied sees each entry after the machine has applied it
+     */
+    public static void applyLog(
+            OfflineData data,
+            RaftConfig member,
+            RestorableMachine machine,
+            ApplyObserver observer,
+            long before,
+            Consumer<Entry> applied)
+            throws IOException {
+        SnapshotMeta base = data.state().orElseThrow().base();
+        try (InputStream content = data.baseContent()) {
+            Consumer<Entry> applier = Replica.dryRun(member, machine, machine::restoreIndex, observer, base, content);
+            data.forEachEntry(entry -> {
+                if (entry.index() > base.index() && entry.index() < before) {
+                    applier.accept(entry);
+                    applied.accept(entry);
+                }
+            });
+        }
+    }
+
     private void note(Entry entry) {
         timeMillis = entry.timeMillis();
-        if (VersionEntry.versionOf(entry) != VersionEntry.NONE) {
-            hasRisen = true;
-        } else {
-            hasCommand |= switch (entry.type()) {
-                case COMMAND, SESSION_COMMAND, KEYED_COMMAND -> true;
-                case NO_OP, CONFIGURATION, REGISTER -> false;
-            };
-        }
+        hasRisen |= VersionEntry.versionOf(entry) != VersionEntry.NONE;
+        hasCommand |= isCommand(entry);
+    }
+
+    /** Returns whether an entry has a client's command. Its type alone does not say so, because a rise has the type of a command. */
+    public static boolean isCommand(Entry entry) {
+        return switch (entry.type()) {
+            case COMMAND, SESSION_COMMAND, KEYED_COMMAND -> VersionEntry.versionOf(entry) == VersionEntry.NONE;
+            case NO_OP, CONFIGURATION, REGISTER -> false;
+        };
     }
 
     /** Returns the fields that {@link NodeBackups} would have written at that index, without the date, the idempotency keys and what only the catalog knows. */
     private String origin(StateMachine machine, RestorableMachine replayed, long index) {
         Configuration members = data.configuration().orElseThrow();
         boolean namesVersion = hasRisen && !(machine instanceof SelfRestoringMachine own && own.fitsExistingVersion());
-        return data.birth().cluster()
+        String cluster = data.birth().cluster()
                 + Backup.history(members)
                 + (hasCommand ? "" : " empty=true")
-                + (namesVersion ? " version=" + replayed.stateVersion() : "")
-                + (members.logId() == 0 ? "" : " log=" + members.logId())
-                + (timeMillis == 0 ? "" : " logTime=" + timeMillis)
-                + " index=" + index;
+                + (namesVersion ? " version=" + replayed.stateVersion() : "");
+        return Backup.undatedOrigin(cluster, members.logId(), timeMillis, index);
     }
 }

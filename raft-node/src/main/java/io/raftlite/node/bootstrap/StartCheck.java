@@ -1,11 +1,10 @@
 package io.raftlite.node.bootstrap;
 
-import io.raftlite.Entry;
 import io.raftlite.RaftConfig;
-import io.raftlite.SnapshotMeta;
 import io.raftlite.driver.MemberAssembly;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.backup.LogReplay;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.backup.RestorableMachine;
 import io.raftlite.node.kv.CommandKind;
@@ -13,16 +12,13 @@ import io.raftlite.node.state.KnownVersions;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
-import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.version.Program;
 import io.raftlite.version.ProgramGuard;
 import io.raftlite.version.VersionEntry;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /**
  * Finds out whether a program would halt at the data of a stopped member, and changes nothing. Every entry counts, because a member
@@ -78,19 +74,13 @@ public record StartCheck(Optional<StateMachine> machine) {
         guard.ignore(NodeStateMachine::isReserved);
         // A closed guard compares, and stores nothing.
         guard.close();
-        SnapshotMeta base = data.state().orElseThrow().base();
         RestorableMachine restorable =
                 new RestorableMachine(config.name(), machine.get(), config.spoolDirectory(), false);
-        try (InputStream content = data.baseContent()) {
-            Consumer<Entry> applier =
-                    Replica.dryRun(member, restorable, restorable::restoreIndex, guard, base, content);
-            AtomicLong timeMillis = new AtomicLong(base.timeMillis());
-            data.forEachEntry(entry -> {
-                if (entry.index() > base.index()) {
-                    applier.accept(entry);
-                    timeMillis.set(entry.timeMillis());
-                }
-            });
+        try {
+            AtomicLong timeMillis =
+                    new AtomicLong(data.state().orElseThrow().base().timeMillis());
+            LogReplay.applyLog(
+                    data, member, restorable, guard, Long.MAX_VALUE, entry -> timeMillis.set(entry.timeMillis()));
             tryMigrations(machine.get(), program, data, timeMillis.get());
         } catch (RuntimeException halt) {
             throw new IOException("the node would halt: " + halt.getMessage(), halt);

@@ -5,6 +5,7 @@ import io.raftlite.node.backup.LogReplay;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.ProgramFiles;
 import io.raftlite.node.store.NewStore;
+import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.version.ProgramStore;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class DataBackupCommand {
 
     /** The store accepts any bytes in a replay, so it would write a useless backup of another state machine. */
     private static void requireStore(Path directory, OfflineData data) throws IOException {
-        if (data.birth().clusterName().endsWith("/_catalog")) {
+        if (data.birth().clusterName().endsWith("/" + OverviewResponse.CATALOG)) {
             throw new IOException("the catalog has no backups; name the directory of another group");
         }
         Optional<ProgramStore> program = ProgramFiles.in(directory);

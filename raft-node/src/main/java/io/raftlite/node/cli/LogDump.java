@@ -2,7 +2,6 @@ package io.raftlite.node.cli;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonObject;
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.node.backup.LogReplay;
@@ -63,6 +62,10 @@ final class LogDump {
     }
 
     String line(Entry entry) {
+        return line(entry, Map.of());
+    }
+
+    private String line(Entry entry, Map<String, Long> moreJsonFields) {
         ByteBuffer command = entry.payload().duplicate();
         int rise = VersionEntry.versionOf(entry);
         boolean isRise = rise != VersionEntry.NONE;
@@ -82,6 +85,7 @@ final class LogDump {
             fields.putAll(origin);
             fields.put(text.isPresent() ? "text" : "base64", content);
             description.ifPresent(known -> fields.put("description", known));
+            fields.putAll(moreJsonFields);
             return JSON.toJson(fields);
         }
         StringBuilder payload = new StringBuilder();
@@ -114,11 +118,7 @@ final class LogDump {
             return Optional.empty();
         }
         ByteBuffer command = entry.payload().duplicate();
-        boolean isCommand = VersionEntry.versionOf(entry) == VersionEntry.NONE
-                && switch (entry.type()) {
-                    case COMMAND, SESSION_COMMAND, KEYED_COMMAND -> true;
-                    case NO_OP, CONFIGURATION, REGISTER -> false;
-                };
+        boolean isCommand = LogReplay.isCommand(entry);
         if (isCommand) {
             var unused = readOrigin(entry.type(), command);
         }
@@ -126,9 +126,7 @@ final class LogDump {
             return Optional.empty();
         }
         if (json) {
-            JsonObject fields = JSON.fromJson(line(entry), JsonObject.class);
-            fields.addProperty("ageMillis", age.toMillis());
-            return Optional.of(JSON.toJson(fields));
+            return Optional.of(line(entry, Map.of("ageMillis", age.toMillis())));
         }
         String what = isCommand ? summary(entry.type(), command) : line(entry).split("\t", 3)[2];
         String start = what.codePointCount(0, what.length()) > MAX_SUMMARY_CHARS
