@@ -10,6 +10,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.OfflineBackup;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.Sum;
 import io.raftlite.node.state.StateDirectory;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
@@ -19,11 +20,7 @@ import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Step;
 import io.raftlite.replica.Origin;
-import io.raftlite.replica.Snapshot;
-import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -271,28 +268,6 @@ class DataBackupTest {
         assertThat(run("data", "backup", data(), file)).isEqualTo(1);
         assertThat(output).contains("is in a database");
         assertThat(file).doesNotExist();
-    }
-
-    /** Adds the numbers in its commands. */
-    private static final class Sum implements StateMachine {
-        private long total;
-
-        @Override
-        public ByteBuffer apply(long index, ByteBuffer command) {
-            total += command.getLong();
-            return ByteBuffer.allocate(0);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            long copy = total;
-            return out -> new DataOutputStream(out).writeLong(copy);
-        }
-
-        @Override
-        public void restore(InputStream snapshot) throws IOException {
-            total = new DataInputStream(snapshot).readLong();
-        }
     }
 
     @Test
