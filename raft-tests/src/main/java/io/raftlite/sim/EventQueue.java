@@ -20,6 +20,8 @@ final class EventQueue {
     private long scheduled;
     private long executed;
     private long maxEvents = Long.MAX_VALUE;
+    private long maxEventsOfAnInstant = Long.MAX_VALUE;
+    private long executedAtThisInstant;
 
     long now() {
         return nowNanos;
@@ -33,6 +35,11 @@ final class EventQueue {
     /** Sets the maximum number of events; {@link #step} fails after it. */
     void limit(long count) {
         maxEvents = count;
+    }
+
+    /** Sets the maximum number of events between which no time passes; {@link #step} fails after it. */
+    void limitEachInstant(long count) {
+        maxEventsOfAnInstant = count;
     }
 
     void in(long nanos, Runnable action) {
@@ -55,6 +62,10 @@ final class EventQueue {
         }
         if (executed == maxEvents) {
             throw new SimulationException("the cluster has not come to rest after " + maxEvents + " events");
+        }
+        executedAtThisInstant = next.atNanos == nowNanos ? executedAtThisInstant + 1 : 1;
+        if (executedAtThisInstant > maxEventsOfAnInstant) {
+            throw new SimulationException("no time has passed in " + maxEventsOfAnInstant + " events");
         }
         events.remove();
         nowNanos = next.atNanos;

@@ -2,8 +2,7 @@ package io.raftlite.mutants;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.Objects;
 
 /** Faults in founding logs, in creating, moving and deleting groups, and in restoring and recovering them. */
 final class LifecycleMutants {
@@ -52,11 +51,6 @@ final class LifecycleMutants {
             Map.entry("a second plan keeps the orders of the first", 109L));
 
     private LifecycleMutants() {}
-
-    /** Returns the seed to try first, if there is one. */
-    static LongStream knownSeed(Mutant mutant) {
-        return Stream.ofNullable(KNOWN_SEEDS.get(mutant.name())).mapToLong(Long::longValue);
-    }
 
     static List<Mutant> all() {
         return List.of(
@@ -331,6 +325,7 @@ final class LifecycleMutants {
     }
 
     private static Mutant of(String name, String file, String old, String replacement, String breaks) {
-        return new Mutant(name, file, old, replacement, breaks, Mutant.Finder.LIFECYCLE, "");
+        String seed = Objects.toString(KNOWN_SEEDS.get(name), "");
+        return new Mutant(name, file, old, replacement, breaks, Mutant.Finder.LIFECYCLE, seed);
     }
 }

@@ -40,7 +40,7 @@ record Mutant(
         DISK_RACES,
         /** Simulation of the engine. */
         ENGINE,
-        /** The simulation of groups that are created, moved and deleted. */
+        /** The simulation of groups that are created, moved and deleted; the scope of the mutant names a seed to try first. */
         LIFECYCLE,
         /** The simulation of the client; the scope of the mutant names a plan to try first. */
         CLIENT,

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.explore.Scopes;
 import io.raftlite.explore.bootstrap.BootstrapScope;
 import io.raftlite.explore.bootstrap.BootstrapScopes;
-import io.raftlite.sim.ClientSeedRunner;
+import io.raftlite.sim.ClientPlan;
+import io.raftlite.sim.ClientRun;
 import io.raftlite.sim.DiskRaceSeedRunner;
 import io.raftlite.sim.EngineSeedRunner;
-import io.raftlite.sim.LifecycleSeedRunner;
+import io.raftlite.sim.LifecycleRun;
+import io.raftlite.sim.SeedRunner;
 import io.raftlite.sim.explore.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -118,9 +121,10 @@ class MutantsTest {
 
     /**
      * Checks only that each quoted text still exists. Running all mutants takes long, so an outdated quote would be
-     * noticed late.
+     * noticed late. A user's build does not run this check, which would fail after a harmless edit.
      */
     @Test
+    @Tag("long")
     void every_deliberate_fault_still_matches_the_sources() {
         assertThat(Mutants.all().stream().flatMap(mutant -> Stream.concat(Stream.of(mutant), mutant.others().stream())))
                 .allSatisfy(mutant -> assertThat(MutantCompiler.mutated(mutant)).contains(mutant.replacement()));
@@ -147,8 +151,15 @@ class MutantsTest {
                     case STORE ->
                         List.of(() -> runSeeds(
                                 mutant, "store", seed -> search.apply(ViolationSearch.STORE_SEED, seed), start));
-                    case LIFECYCLE -> List.of(() -> runLifecycle(mutant, new LifecycleSeedRunner(mutated), start));
-                    case CLIENT -> List.of(() -> runClients(mutant, new ClientSeedRunner(mutated), start));
+                    case LIFECYCLE ->
+                        List.of(() -> runPlans(
+                                mutant,
+                                LifecycleRun.runner(mutated),
+                                LongStream.rangeClosed(1, 2 * SEEDS).mapToObj(Long::toString),
+                                start));
+                    case CLIENT ->
+                        List.of(() -> runPlans(
+                                mutant, ClientRun.runner(mutated), ClientPlan.ofSeeds(1, SEEDS).stream(), start));
                     case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
                     case STORAGE_CONTRACT -> List.of(() -> checkStorage(mutant, search, start));
@@ -199,28 +210,14 @@ class MutantsTest {
         return Optional.empty();
     }
 
-    private static Optional<Detection> runLifecycle(Mutant mutant, LifecycleSeedRunner search, long start) {
-        LongStream seeds = LongStream.concat(LifecycleMutants.knownSeed(mutant), LongStream.rangeClosed(1, 2 * SEEDS));
-        for (long seed : seeds.toArray()) {
-            String violation = search.run(seed, 0).violation();
-            if (!violation.isEmpty()) {
-                return Optional.of(caught(mutant, violation, "lifecycle, seed " + seed, start));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<Detection> runClients(Mutant mutant, ClientSeedRunner search, long start) {
+    /** Tries the plan that is known to find the mutant first. */
+    private static Optional<Detection> runPlans(Mutant mutant, SeedRunner search, Stream<String> plans, long start) {
         Stream<String> known = Stream.of(mutant.scope()).filter(plan -> !plan.isEmpty());
-        for (String plan : Stream.concat(
-                        known,
-                        LongStream.rangeClosed(1, SEEDS)
-                                .mapToObj(ClientSeedRunner::plans)
-                                .flatMap(List::stream))
-                .toList()) {
+        for (String plan : Stream.concat(known, plans).toList()) {
             String violation = search.run(plan, 0).violation();
             if (!violation.isEmpty()) {
-                return Optional.of(caught(mutant, violation, "client, seed " + plan, start));
+                String simulation = mutant.finder().name().toLowerCase(Locale.ROOT);
+                return Optional.of(caught(mutant, violation, simulation + ", seed " + plan, start));
             }
         }
         return Optional.empty();

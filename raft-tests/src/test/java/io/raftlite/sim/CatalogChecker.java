@@ -13,11 +13,19 @@ import java.util.TreeMap;
 
 /** Checks that the catalog of a {@link LifecycleRun} changes only the groups that the operators mean. */
 final class CatalogChecker {
+    /**
+     * What a client has read before its first attempt.
+     *
+     * @param id of the group that it moves or deletes; empty if there was none
+     * @param index of the catalog, for a create
+     */
+    record Target(String id, long index) {}
+
     /** One request to create, move or delete a group, from the moment when a node begins to execute it. */
     static final class Attempt {
         private final String method;
         private final String name;
-        private final LifecycleClient.Target target;
+        private final Target target;
 
         /**
          * Whether its target was still current when it began. The commands that create and move a group cannot name a target, so
@@ -25,7 +33,7 @@ final class CatalogChecker {
          */
         private boolean isTimely;
 
-        private Attempt(String method, String name, LifecycleClient.Target target) {
+        private Attempt(String method, String name, Target target) {
             this.method = method;
             this.name = name;
             this.target = target;
@@ -76,7 +84,7 @@ final class CatalogChecker {
     }
 
     /** Records that a node begins to execute a request. */
-    Attempt executes(LifecycleHost host, String method, String name, LifecycleClient.Target target) {
+    Attempt executes(LifecycleHost host, String method, String name, Target target) {
         GroupCopy catalog = host.copy(Catalog.NAME);
         Log log = log(catalog == null || catalog.logId == 0 ? checker.root().firstLog() : catalog.logId);
         Optional<String> id = log.latest.group(name).map(GroupEntry::id);

@@ -1,19 +1,13 @@
 package io.raftlite.sim;
 
+import static io.raftlite.sim.SeedRunner.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.sim.LifecycleSeedRunner.Result;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,26 +24,21 @@ class ClientFaultsTest {
     /** The number of seeds that reach every fault and situation. */
     private static final int ENOUGH = 500;
 
-    private static final int REPORTED_EVENTS = 150;
+    /** The number of seeds that every commit runs. */
+    private static final int SAMPLE = 30;
 
     @Test
     void clients_keep_their_guarantees_beside_a_bad_node() {
-        ClientSeedRunner runner = new ClientSeedRunner(Map.of());
-        String only = System.getProperty("raft.seed");
-        if (only != null) {
-            Result result = runner.run(only, Integer.MAX_VALUE);
-            System.out.println(result.report());
-            assertThat(result.violation()).isEmpty();
+        SeedRunner runner = runner();
+        if (runner.replay()) {
             return;
         }
-
-        requirePasses(runner, "3,ALL_ENDPOINTS,HANG,leader,write", ClientSituation.CALL_TIMED_BESIDE_A_BAD_NODE.name());
-        requirePasses(runner, "64,ONLY_BALANCER,HANG,follower,keep", ClientSituation.BALANCER_CHOSE_A_BAD_NODE.name());
-        requirePasses(runner, "1,ALL_ENDPOINTS,OUTAGE,leader,watch.*", "fault " + ClientFault.OUTAGE);
-        requirePasses(runner, "2,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", "fault " + ClientFault.REMOVE);
-        requirePasses(runner, "34,ONLY_BALANCER,REMOVE,leader,keep.a.watch", ClientSituation.LEARNER_REMOVED.name());
-        requirePasses(
-                runner,
+        runner.requirePasses("3,ALL_ENDPOINTS,HANG,leader,write", ClientSituation.CALL_TIMED_BESIDE_A_BAD_NODE.name());
+        runner.requirePasses("64,ONLY_BALANCER,HANG,follower,keep", ClientSituation.BALANCER_CHOSE_A_BAD_NODE.name());
+        runner.requirePasses("1,ALL_ENDPOINTS,OUTAGE,leader,watch.*", "fault " + ClientFault.OUTAGE);
+        runner.requirePasses("2,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", "fault " + ClientFault.REMOVE);
+        runner.requirePasses("34,ONLY_BALANCER,REMOVE,leader,keep.a.watch", ClientSituation.LEARNER_REMOVED.name());
+        runner.requirePasses(
                 "1+flood,ALL_ENDPOINTS,KILL,follower,flood",
                 ClientSituation.FURTHER_SESSION_USED.name(),
                 ClientSituation.FURTHER_SESSION_REFUSED.name(),
@@ -61,31 +50,27 @@ class ClientFaultsTest {
     @ValueSource(strings = {"1,SECOND_CLUSTER,RESTORE,leader", "2,SECOND_CLUSTER_TUNNEL,KILL,leader,write|read|keep.*"})
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void another_cluster_at_the_addresses_of_the_members_is_only_probed(String plan) {
-        requirePasses(new ClientSeedRunner(Map.of()), plan, ClientSituation.SECOND_CLUSTER_PROBED.name());
+        runner().requirePasses(plan, ClientSituation.SECOND_CLUSTER_PROBED.name());
     }
 
     @Test
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void another_cluster_that_takes_over_the_addresses_of_the_members_executes_nothing() {
-        requirePasses(
-                new ClientSeedRunner(Map.of()),
-                "1,SECOND_CLUSTER_LATER,HANG,leader",
-                ClientSituation.SECOND_CLUSTER_REFUSED.name());
+        runner().requirePasses("1,SECOND_CLUSTER_LATER,HANG,leader", ClientSituation.SECOND_CLUSTER_REFUSED.name());
     }
 
     @Test
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void a_call_costs_one_request_behind_a_firewall() {
-        requirePasses(new ClientSeedRunner(Map.of()), "1,FIREWALL,KILL,follower,write", "calls counted with FIREWALL");
+        runner().requirePasses("1,FIREWALL,KILL,follower,write", "calls counted with FIREWALL");
     }
 
     @Test
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void a_stale_read_stays_at_an_endpoint_that_refuses_writes_because_the_others_hang() {
-        requirePasses(
-                new ClientSeedRunner(Map.of()),
-                "1,ALL_ENDPOINTS,MAJORITY_HANGS,leader,write|stale.read",
-                ClientSituation.STALE_READ_TIMED_WITHOUT_A_LEADER.name());
+        runner().requirePasses(
+                        "1,ALL_ENDPOINTS,MAJORITY_HANGS,leader,write|stale.read",
+                        ClientSituation.STALE_READ_TIMED_WITHOUT_A_LEADER.name());
     }
 
     /** The removed node cannot begin the watch without a leader, and the client's pool has a connection to it. */
@@ -95,13 +80,20 @@ class ClientFaultsTest {
     @Tag("search")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void a_watch_that_is_ahead_of_a_removed_node_leaves_it_behind_a_balancer(String seed) {
-        requirePasses(new ClientSeedRunner(Map.of()), seed, ClientSituation.NODE_REMOVED.name());
+        runner().requirePasses(seed, ClientSituation.NODE_REMOVED.name());
     }
 
-    private static void requirePasses(ClientSeedRunner runner, String plan, String... reached) {
-        Result result = runner.run(plan, REPORTED_EVENTS);
-        assertThat(result.violation()).as(result::report).isEmpty();
-        assertThat(result.counts()).as(plan).containsKeys(reached);
+    @Test
+    @Tag("long")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void clients_keep_their_guarantees_in_a_few_runs() {
+        Map<String, Long> totals = SeedRunner.search(ClientFaultsTest::runner, ClientPlan.ofSeeds(1, SAMPLE), 1);
+
+        assertThat(totals)
+                .containsKeys(
+                        ClientSituation.LEASE_EXPIRED_UNDER_A_HOLDER.name(),
+                        ClientSituation.UNKNOWN_WRITE_APPLIED.name(),
+                        ClientSituation.WATCH_MERGED_CHANGES.name());
     }
 
     @Test
@@ -112,21 +104,18 @@ class ClientFaultsTest {
         int seeds = Integer.getInteger("raft.clients.seeds", ENOUGH);
         long first = Long.getLong("raft.first", 1);
 
-        Map<String, Long> totals = search(first, seeds);
+        Map<String, Long> totals =
+                SeedRunner.search(ClientFaultsTest::runner, ClientPlan.ofSeeds(first, seeds), SeedRunner.threads());
 
         // Other seeds may miss a rare situation by chance.
         if (seeds >= ENOUGH && first == 1) {
-            assertThat(totals)
-                    .containsKeys(names("", ClientSituation.values()))
-                    .containsKeys(names("fault ", ClientFault.values()))
-                    .containsKeys(names("runs with ", ClientPlan.Access.values()))
-                    .containsKeys(names("calls counted with ", ClientPlan.Access.values()))
-                    .containsKeys("runs with groups", "runs without groups");
+            assertThat(totals.keySet())
+                    .containsAll(names("", ClientSituation.values()))
+                    .containsAll(names("fault ", ClientFault.values()))
+                    .containsAll(names("runs with ", ClientPlan.Access.values()))
+                    .containsAll(names("calls counted with ", ClientPlan.Access.values()))
+                    .contains("runs with groups", "runs without groups");
         }
-    }
-
-    private static String[] names(String prefix, Object[] kinds) {
-        return Arrays.stream(kinds).map(kind -> prefix + kind).toArray(String[]::new);
     }
 
     /** Each JVM salts the order of {@code Set.of} anew, and gives objects other hash codes. */
@@ -135,7 +124,7 @@ class ClientFaultsTest {
     @Tag("search")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void a_seed_gives_the_same_run_in_another_jvm_whatever_ran_before() throws IOException {
-        ClientSeedRunner runner = new ClientSeedRunner(Map.of());
+        SeedRunner runner = runner();
         runner.run("3", 0);
         String here = runner.run("4", Integer.MAX_VALUE).report();
 
@@ -143,7 +132,7 @@ class ClientFaultsTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
-                        ClientSeedRunner.class.getName(),
+                        ClientFaultsTest.class.getName(),
                         "4")
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -152,33 +141,13 @@ class ClientFaultsTest {
                 .isEqualTo(here);
     }
 
-    /** Returns the sums of the counts of all runs. Each thread has its own class loader, because that has one run at a time. */
-    private static Map<String, Long> search(long first, int seeds) {
-        AtomicLong next = new AtomicLong(first);
-        Map<String, Long> totals = new ConcurrentSkipListMap<>();
-        SortedMap<Long, String> reports = new ConcurrentSkipListMap<>();
-        Runnable work = () -> {
-            ClientSeedRunner runner = new ClientSeedRunner(Map.of());
-            for (long seed = next.getAndIncrement(); seed < first + seeds; seed = next.getAndIncrement()) {
-                for (String plan : ClientSeedRunner.plans(seed)) {
-                    Result result = runner.run(plan, REPORTED_EVENTS);
-                    result.counts()
-                            .forEach((what, count) ->
-                                    totals.merge(what, count, what.startsWith("most") ? Math::max : Long::sum));
-                    if (!result.violation().isEmpty()) {
-                        System.out.println("seed " + plan + ": " + result.violation());
-                        reports.put(seed, result.report());
-                    }
-                }
-            }
-        };
-        Stream.generate(() -> CompletableFuture.runAsync(work, task -> new Thread(task).start()))
-                .limit(Integer.getInteger("raft.threads", Runtime.getRuntime().availableProcessors()))
-                .toList()
-                .forEach(CompletableFuture::join);
-        totals.forEach((what, count) -> System.out.printf("%,12d  %s%n", count, what));
+    /** Prints the report of one plan, with all its events. */
+    public static void main(String[] arguments) throws IOException {
+        System.out.write(runner().run(arguments[0], Integer.MAX_VALUE).report().getBytes(StandardCharsets.UTF_8));
+        System.out.flush();
+    }
 
-        assertThat(reports.keySet()).as(() -> reports.get(reports.firstKey())).isEmpty();
-        return totals;
+    private static SeedRunner runner() {
+        return ClientRun.runner(Map.of());
     }
 }

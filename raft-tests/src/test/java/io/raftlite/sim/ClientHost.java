@@ -3,7 +3,6 @@ package io.raftlite.sim;
 import static io.raftlite.sim.FaultContext.MILLI;
 
 import io.raftlite.NodeId;
-import io.raftlite.http.SimulatedLinks;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.ErrorCodes;
 import java.util.HashMap;
@@ -15,6 +14,8 @@ import java.util.stream.Stream;
 final class ClientHost extends ProcessHost {
     /** The manual allows a clock to lose a twentieth against the leader's. */
     private static final long MAX_SLOW_PPM = 45_000;
+
+    final ClientRun run;
 
     private final ClientLosses losses;
     private final SessionFaults sessionFaults;
@@ -29,7 +30,8 @@ final class ClientHost extends ProcessHost {
     private boolean hasLostResult;
 
     ClientHost(NodeId id, ClientRun run) {
-        super(id, run);
+        super(id, run, run.randomOf(id));
+        this.run = run;
         this.losses = new ClientLosses(this);
         this.sessionFaults = new SessionFaults(this);
         this.cost = new CostChecker(this);
@@ -38,8 +40,14 @@ final class ClientHost extends ProcessHost {
         clock().drift(-random.oneOf(List.of(0L, MAX_SLOW_PPM)));
     }
 
-    @Override
-    void runProgram() {
+    /** Starts a process, unless one runs. */
+    void start() {
+        if (jvm() == null) {
+            launch().enterIn(0, this::runProgram);
+        }
+    }
+
+    private void runProgram() {
         program = new ClientProgram(this, id().value() + ++programs, programs == 1);
         program.start();
     }
@@ -58,7 +66,7 @@ final class ClientHost extends ProcessHost {
     }
 
     @Override
-    void pause(long nanos) {
+    public void pause(long nanos) {
         pauses++;
         super.pause(nanos);
     }
@@ -136,17 +144,18 @@ final class ClientHost extends ProcessHost {
     }
 
     @Override
-    public boolean isDiskStalled() {
-        return false;
+    protected void calls() {
+        cost.attempts();
     }
 
     @Override
-    public boolean isListening() {
-        return false;
+    protected void connects() {
+        cost.connects();
     }
 
     @Override
-    public SimulatedLinks links() {
-        throw new UnsupportedOperationException("a client has no links");
+    protected void cannotReach(SimNode node, String path) {
+        run.progress().contacts(this, (StoreHost) node, path);
+        callCost.probes((StoreHost) node);
     }
 }

@@ -1,6 +1,6 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.NodeId;
 import io.raftlite.protocol.ApiRoute;
@@ -113,7 +113,7 @@ final class ClientNemesis {
                             + ApiRoute.SUBSCRIPTIONS.path();
             run.require(
                     ClientRule.PROGRESS,
-                    !isRemoved || !run.plan().isMild() || !run.http().hasSubscriptionAt(node, path),
+                    !isRemoved || !run.plan().isMild() || !run.hasSubscriptionAt(node, path),
                     () -> "a removed node keeps its subscriptions: " + node.id());
             run.threads().sleep(nanos);
         }

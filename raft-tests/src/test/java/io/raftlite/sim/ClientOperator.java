@@ -1,11 +1,10 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.NodeId;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
-import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.storage.MemoryVolume;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,12 +18,14 @@ import java.util.concurrent.CompletableFuture;
 final class ClientOperator extends ProcessHost {
     private static final Path BACKUP = MemoryVolume.DATA.resolveSibling("backup");
 
-    ClientOperator(ClientRun run) {
-        super(NodeId.of("operator"), run);
-    }
+    private static final NodeId ID = NodeId.of("operator");
 
-    @Override
-    void runProgram() {}
+    private final ClientRun run;
+
+    ClientOperator(ClientRun run) {
+        super(ID, run, run.randomOf(ID));
+        this.run = run;
+    }
 
     /** Takes a backup, and restores it after a time; blocks. */
     void restoreAfter(long nanos) {
@@ -56,7 +57,7 @@ final class ClientOperator extends ProcessHost {
                 && execute(admin -> admin.remove(node.value()));
     }
 
-    private boolean execute(OperatorMachine.Command command) {
+    private boolean execute(AdminCommand command) {
         CompletableFuture<Boolean> isDone = new CompletableFuture<>();
         List<URI> endpoints =
                 run.plan().access().hasSecondCluster() ? List.of(SimSockets.address(SimBalancer.ID)) : run.addresses();
@@ -79,20 +80,5 @@ final class ClientOperator extends ProcessHost {
         run.threads().await(isDone::isDone, 120 * SECOND);
         run.require(ClientRule.PROGRESS, isDone.isDone(), () -> "a call does not end by its timeout: the operator's");
         return isDone.getNow(false);
-    }
-
-    @Override
-    public boolean isDiskStalled() {
-        return false;
-    }
-
-    @Override
-    public boolean isListening() {
-        return false;
-    }
-
-    @Override
-    public SimulatedLinks links() {
-        throw new UnsupportedOperationException("an operator has no links");
     }
 }

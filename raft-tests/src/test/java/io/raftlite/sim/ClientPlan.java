@@ -1,8 +1,9 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * @param activities a regular expression for the activities that may be chosen, such as {@code keep}
  * @param floods whether clients also write more than their sessions carry, and meet {@link SessionFaults}
  */
-record ClientPlan(
+public record ClientPlan(
         long seed,
         boolean isMild,
         int nodes,
@@ -67,8 +68,46 @@ record ClientPlan(
     /** @param pauseNanos the time from its end to the next one */
     record Strike(ClientFault fault, boolean hitsLeader, long nanos, long pauseNanos) {}
 
+    /** After a seed, it selects a run with {@link #floods}. */
+    private static final String FLOOD = "+flood";
+
+    /** After a seed, it selects a run with a {@link SecondCluster}. */
+    private static final String SECOND_CLUSTER = "+second";
+
+    /** Returns the plans of a search. Of five seeds, some have a further run; five is odd, so that half of those are mild. */
+    public static List<String> ofSeeds(long first, long count) {
+        return LongStream.range(first, first + count)
+                .boxed()
+                .flatMap(seed -> switch (Math.floorMod(seed, 5)) {
+                    case 0 -> Stream.of(seed.toString(), seed + FLOOD);
+                    case 2 -> Stream.of(seed.toString(), seed + SECOND_CLUSTER);
+                    default -> Stream.of(seed.toString());
+                })
+                .toList();
+    }
+
+    /**
+     * Reads a seed, or the arguments of {@link #scripted}, such as {@code 1,FIREWALL,HANG,follower}. Either may end with a pattern for the
+     * activities.
+     */
+    static ClientPlan parse(String plan) {
+        String[] parts = plan.split(",", -1);
+        boolean floods = parts[0].contains(FLOOD);
+        long seed = Long.parseLong(parts[0].replace(FLOOD, "").replace(SECOND_CLUSTER, ""));
+        String activities = parts.length == 2 || parts.length == 5 ? parts[parts.length - 1] : ".*";
+        return parts.length <= 2
+                ? of(seed, activities, floods, parts[0].contains(SECOND_CLUSTER))
+                : scripted(
+                        seed,
+                        Access.valueOf(parts[1]),
+                        ClientFault.valueOf(parts[2]),
+                        parts[3].equals("leader"),
+                        activities,
+                        floods);
+    }
+
     /** Even seeds are mild. */
-    static ClientPlan of(long seed, String activities, boolean floods, boolean hasSecondCluster) {
+    private static ClientPlan of(long seed, String activities, boolean floods, boolean hasSecondCluster) {
         Lots random = new Lots(seed, "plan");
         boolean isMild = seed % 2 == 0;
         List<Strike> strikes = Stream.generate(() -> strike(random, isMild))
@@ -105,7 +144,7 @@ record ClientPlan(
     }
 
     /** Returns a short run with one fault, in which two clients have the same activities. */
-    static ClientPlan scripted(
+    private static ClientPlan scripted(
             long seed, Access access, ClientFault fault, boolean hitsLeader, String activities, boolean floods) {
         return new ClientPlan(
                 seed,

@@ -6,58 +6,35 @@ import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.StoreReplacement;
-import io.raftlite.node.port.ConnectionLimit;
+import io.raftlite.node.store.SimulatedHistory;
 import io.raftlite.protocol.SessionWindow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import okhttp3.Call;
-import okhttp3.Callback;
-import okhttp3.ConnectionPool;
-import okhttp3.Dispatcher;
-import okhttp3.Response;
-import okio.Timeout;
+import net.bytebuddy.jar.asm.Type;
 
-/** The substitutes of a {@link ClientRun} for OkHttp, for the state of a process, and for the store that the checkers observe. */
+/** The substitutes of a {@link ClientRun} for the sessions and the store that its checkers observe. */
 public final class ClientWiring {
     private ClientWiring() {}
 
-    public static Response execute(Call call) throws IOException {
-        return ClientRun.current().http().begin(call).execute();
-    }
-
-    public static void enqueue(Call call, Callback callback) {
-        SimCall begun = ClientRun.current().http().begin(call);
-        SimJvm jvm = SimJvm.current();
-        jvm.enterIn(jvm.host().threadNanos(), () -> {
-            try {
-                callback.onResponse(call, begun.execute());
-            } catch (IOException failure) {
-                callback.onFailure(call, failure);
-            }
-        });
-    }
-
-    public static void cancelAll(Dispatcher dispatcher) {
-        ClientRun.current().http().cancelAll(dispatcher);
-    }
-
-    public static void evictAll(ConnectionPool pool) {
-        ClientRun.current().http().evictAll(pool);
-    }
-
-    public static Timeout deadline(Timeout timeout, long time, TimeUnit unit) {
-        return timeout.deadlineNanoTime(SimJvm.nanoTime() + unit.toNanos(time));
-    }
-
-    /** Replaces {@link ConnectionLimit#ofProcess}. */
-    public static ConnectionLimit ofProcess() {
-        return ((StoreHost) SimJvm.current().host()).connectionLimit();
+    static Redirects redirects() {
+        return Redirects.OF_NODES_AND_CLIENTS.and(
+                Set.of(
+                        "io/raftlite/client/http/ClientRequest",
+                        "io/raftlite/client/recipes/RecipeSupport",
+                        "io/raftlite/node/kv/LeaseCommand",
+                        "io/raftlite/node/kv/StoreReplacement",
+                        "io/raftlite/node/store/HistoryBudget",
+                        "io/raftlite/protocol/SessionWindow"),
+                Map.of("io/raftlite/node/kv/KeyValueMachine", Type.getInternalName(ClientWiring.class)),
+                Map.of(),
+                List.of(ClientWiring.class, SimulatedHistory.class));
     }
 
     /** Replaces {@link LeaseCommand#renew}. */

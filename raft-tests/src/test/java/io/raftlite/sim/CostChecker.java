@@ -1,6 +1,6 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -31,7 +31,7 @@ record DisasterSettings(
         boolean hasRecovery = random.happens(0.3);
         return new DisasterSettings(
                 hasBackups ? LifecycleSettings.some(random, List.of(Operation.values())) : List.of(),
-                random.oneOf(List.of(4L, 10L, 20L)) * LifecycleSettings.SECOND,
+                random.oneOf(List.of(4L, 10L, 20L)) * SimRun.SECOND,
                 hasBackups || hasRecovery ? random.oneOf(List.of(0.0, 0.5, 0.9)) : 0,
                 Optional.of(random.oneOf(List.of(LifecycleRecovery.Operation.values())))
                         .filter(operation -> hasRecovery),

@@ -1,6 +1,6 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftlite.client.Answer;

@@ -1,9 +1,7 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
-import io.raftlite.NodeId;
-import io.raftlite.client.text.Endpoint;
 import io.raftlite.node.route.Problem;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.BackupFormat;
@@ -15,20 +13,20 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import okhttp3.Headers;
 
 /** The operator of a {@link LifecycleRun} who backs up groups and restores them, while the other operators and the faults go on. */
 final class LifecycleBackups {
@@ -96,6 +94,7 @@ final class LifecycleBackups {
     private final LifecycleWorkload workload;
     private final Lots random;
     private final List<BackupFile> files = new ArrayList<>();
+    private final Set<ByteBuffer> unreadable = new HashSet<>();
 
     /** For each name, the backup from which all its groups are created. */
     private final Map<String, BackupFile> firstStates = new TreeMap<>();
@@ -159,23 +158,26 @@ final class LifecycleBackups {
     }
 
     SimHttp.Reply backUp(GroupCopy chosen) {
-        SimHttp.Reply reply = send(chosen, "GET", "/api/v1/backup", new byte[0], copy -> {
-            Consumer<Summary> check = run.checker().data().reads(copy);
-            return response -> {
-                if (response.isOk()) {
-                    check.accept(NumberList.summaryIn(response.body()));
-                }
-            };
-        });
-        if (reply.isOk()) {
-            run.note(() -> "backup " + chosen.group + " has " + NumberList.summaryIn(reply.body()));
-            files.add(new BackupFile(chosen.group.name, reply.body(), chosen.group));
-            // These are the writes that a restore will undo.
-            for (long left = random.between(0, 3); left > 0 && chosen.runs(); left--) {
-                workload.use(chosen);
+        return send(chosen, "GET", ApiRoute.BACKUP.path(), new byte[0]);
+    }
+
+    /** Records that a copy begins a backup, and returns what takes the response. The operator has the file if it still waits. */
+    Consumer<SimHttp.Reply> backsUp(GroupCopy copy, BooleanSupplier isAwaited) {
+        Consumer<Summary> check = run.checker().data().reads(copy);
+        return reply -> {
+            if (!reply.isOk()) {
+                return;
             }
-        }
-        return reply;
+            check.accept(NumberList.summaryIn(reply.body()));
+            if (isAwaited.getAsBoolean()) {
+                run.note(() -> "backup " + copy.group + " has " + NumberList.summaryIn(reply.body()));
+                files.add(new BackupFile(copy.group.name, reply.body(), copy.group));
+                // These are the writes that a restore will undo.
+                for (long left = random.between(0, 3); left > 0 && copy.runs(); left--) {
+                    workload.use(copy);
+                }
+            }
+        };
     }
 
     private boolean restoreDirectory() {
@@ -211,27 +213,6 @@ final class LifecycleBackups {
         }
         return run.operatorMachine()
                 .execute("restore", isInterrupted, admin -> admin.forced().restoreGroups(List.of(directory)));
-    }
-
-    /** Returns the backup of a group at one of its addresses, for the shipped client. */
-    SimHttp.Reply download(URI group) {
-        return copyAt(group).map(this::backUp).orElse(SimHttp.Reply.REFUSED);
-    }
-
-    /** Sends a backup of the shipped client, for a group that exists or for a new one. */
-    SimHttp.Reply upload(URI node, String path, byte[] backup) {
-        if (path.startsWith(ApiRoute.RESTORE_GROUP.prefix())) {
-            String name = path.substring(ApiRoute.RESTORE_GROUP.prefix().length(), path.indexOf('?'));
-            return run.operator().client().create(SimSockets.node(node.getHost()), name, path, backup);
-        }
-        return copyAt(node)
-                .map(target -> upload(target, backup, copy -> restores(copy, NumberList.summaryIn(backup))))
-                .orElse(SimHttp.Reply.REFUSED);
-    }
-
-    private Optional<GroupCopy> copyAt(URI group) {
-        return Optional.ofNullable(run.host(SimSockets.node(group.getHost())).copy(Endpoint.groupName(group)))
-                .filter(GroupCopy::runs);
     }
 
     private boolean create(BackupFile file) {
@@ -328,12 +309,9 @@ final class LifecycleBackups {
 
     /** Sends a backup to one node after the other, until it is restored. An impatient operator does so after a timeout too. */
     private boolean restore(BackupFile file) {
-        Summary state = NumberList.summaryIn(file.bytes);
         for (int attempt = 0; attempt < ATTEMPTS && run.hasFaults(); attempt++) {
             Optional<GroupCopy> target = copyOf(file.name);
-            if (target.isPresent()
-                    && upload(target.get(), file.bytes, copy -> restores(copy, state))
-                            .isOk()) {
+            if (target.isPresent() && upload(target.get(), file.bytes).isOk()) {
                 useRestored(file.name);
                 return true;
             }
@@ -342,7 +320,13 @@ final class LifecycleBackups {
         return false;
     }
 
-    private Consumer<SimHttp.Reply> restores(GroupCopy copy, Summary state) {
+    /** Records that a copy begins to restore a backup, and returns what takes the response. */
+    Consumer<SimHttp.Reply> restores(GroupCopy copy, byte[] backup) {
+        copy.group.gotBackup = true;
+        if (unreadable.contains(ByteBuffer.wrap(backup))) {
+            return reply -> SafetyChecker.require(!reply.isOk(), "an unreadable backup is restored: " + copy);
+        }
+        Summary state = NumberList.summaryIn(backup);
         run.note(() -> copy + " restores " + state);
         copy.group.copies.stream()
                 .filter(other -> other.latestLogId() == copy.latestLogId())
@@ -381,53 +365,20 @@ final class LifecycleBackups {
         if (target.isEmpty()) {
             return false;
         }
-        SimHttp.Reply reply = upload(
-                target.get(),
-                NumberList.withNewerSchema(file.bytes),
-                copy -> response ->
-                        SafetyChecker.require(!response.isOk(), "an unreadable backup is restored: " + copy));
+        byte[] backup = NumberList.withNewerSchema(file.bytes);
+        unreadable.add(ByteBuffer.wrap(backup));
+        SimHttp.Reply reply = upload(target.get(), backup);
         useRestored(file.name);
         return reply.code().equals("bad-backup");
     }
 
-    private SimHttp.Reply upload(GroupCopy target, byte[] backup, Observer observer) {
-        run.nemesis().aimAtRestore(target);
-        return send(target, "POST", "/api/v1/restore?force=true", backup, observer);
+    private SimHttp.Reply upload(GroupCopy target, byte[] backup) {
+        return send(target, "POST", ApiRoute.RESTORE.path() + "?force=true", backup);
     }
 
-    private interface Observer {
-        /** Is called when the copy that has the name by then begins to execute a request; returns what takes the response. */
-        Consumer<SimHttp.Reply> executes(GroupCopy copy);
-    }
-
-    private SimHttp.Reply send(GroupCopy target, String method, String route, byte[] body, Observer observer) {
+    private SimHttp.Reply send(GroupCopy target, String method, String route, byte[] body) {
         String path = LifecycleClient.prefix(target.group) + route;
-        NodeId node = target.id();
-        List<Consumer<SimHttp.Reply>> receivers = new ArrayList<>();
-        CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
-        Runnable executing =
-                () -> Optional.ofNullable(target.host.copy(target.group.name)).ifPresent(copy -> {
-                    copy.group.gotBackup |= body.length > 0;
-                    receivers.add(observer.executes(copy));
-                });
-        Headers headers = Headers.of("Content-Type", "application/octet-stream");
-        run.http()
-                .send(
-                        LifecycleClient.SELF,
-                        node,
-                        new SimHttp.Message(method, path, headers, body),
-                        executing,
-                        reply -> {
-                            boolean isBackup = reply.isOk() && body.length == 0;
-                            run.note(() -> node + " responds to " + path + ": " + reply.status() + " "
-                                    + (isBackup ? "" : reply.text()));
-                            if (!reply.code().isEmpty()) {
-                                run.count("refusal " + reply.code());
-                            }
-                            receivers.forEach(receiver -> receiver.accept(reply));
-                            result.complete(reply);
-                        });
-        run.threads().await(result::isDone, TIMEOUT_NANOS);
-        return result.getNow(SimHttp.Reply.TIMEOUT);
+        return run.operatorMachine()
+                .send(target.id(), new SimHttp.Message(method, path, LifecycleClient.BYTES, body), TIMEOUT_NANOS);
     }
 }

@@ -1,18 +1,14 @@
 package io.raftlite.sim;
 
+import static io.raftlite.sim.SeedRunner.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,8 +28,6 @@ class LifecycleFaultsTest {
     /** The number of seeds that reach every operation, fault and situation. Seed 676 is the first that restores a whole directory. */
     private static final int ENOUGH = 680;
 
-    private static final int REPORTED_EVENTS = 150;
-
     private static final List<String> REFUSALS =
             List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
 
@@ -41,14 +35,9 @@ class LifecycleFaultsTest {
 
     @Test
     void nodes_keep_their_guarantees_while_they_are_operated() {
-        Long only = Long.getLong("raft.seed");
-        if (only == null) {
+        if (!runner().replay()) {
             search(SAMPLE, 1);
-            return;
         }
-        LifecycleSeedRunner.Result result = new LifecycleSeedRunner(Map.of()).run(only, Integer.MAX_VALUE);
-        System.out.println(result.report());
-        assertThat(result.violation()).isEmpty();
     }
 
     @Test
@@ -57,9 +46,8 @@ class LifecycleFaultsTest {
     @Tag("search")
     void nodes_keep_their_guarantees_in_many_runs() {
         int seeds = Integer.getInteger("raft.lifecycle.seeds", ENOUGH);
-        int threads = Integer.getInteger("raft.threads", Runtime.getRuntime().availableProcessors());
 
-        Map<String, Long> totals = search(seeds, threads);
+        Map<String, Long> totals = search(seeds, SeedRunner.threads());
 
         // Other seeds may miss a rare situation by chance.
         if (seeds >= ENOUGH && Long.getLong("raft.first", 1) == 1) {
@@ -88,7 +76,7 @@ class LifecycleFaultsTest {
     @Tag("search")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void the_checker_accounts_for_changes_that_no_status_shows(long seed) {
-        assertThat(new LifecycleSeedRunner(Map.of()).run(seed, 0).violation()).isEmpty();
+        runner().requirePasses(Long.toString(seed));
     }
 
     @Test
@@ -96,7 +84,7 @@ class LifecycleFaultsTest {
     @Tag("search")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void both_groups_keep_their_writes_if_a_late_registration_frees_a_name() {
-        LifecycleSeedRunner.Result result = new LifecycleSeedRunner(Map.of()).run(17988646820038L, 0);
+        SeedRunner.Result result = runner().run("17988646820038", 0);
 
         assertThat(result.violation()).isEmpty();
         assertThat(result.counts().keySet())
@@ -108,16 +96,13 @@ class LifecycleFaultsTest {
     @Tag("search")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void a_repair_restores_a_founder_whose_identity_was_damaged_before_its_group_had_a_leader() {
-        LifecycleSeedRunner.Result result = new LifecycleSeedRunner(Map.of()).run(17990565310007L, 60);
-
-        assertThat(result.violation()).as(result::report).isEmpty();
-        assertThat(result.counts()).containsKey("operation REPAIR");
+        runner().requirePasses("17990565310007", "operation REPAIR");
     }
 
     @Test
     void an_excuse_for_safety_fails_only_an_everyday_run() {
-        LifecycleRun withDisasters = LifecycleRun.of(2);
-        LifecycleRun everyday = LifecycleRun.of(3);
+        LifecycleRun withDisasters = LifecycleRun.of("2");
+        LifecycleRun everyday = LifecycleRun.of("3");
 
         assertThat(withDisasters.excuse(LifecycleExcuse.UNRECORDED_FOUNDER, true))
                 .isTrue();
@@ -135,51 +120,25 @@ class LifecycleFaultsTest {
         }
     }
 
-    private static List<String> names(String prefix, Object[] kinds) {
-        return Arrays.stream(kinds).map(kind -> prefix + kind).toList();
-    }
-
     @Test
     @Tag("long")
     void a_seed_gives_the_same_run_whatever_ran_before() {
-        LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
-        LifecycleSeedRunner.Result first = runner.run(7, Integer.MAX_VALUE);
+        SeedRunner runner = runner();
+        SeedRunner.Result first = runner.run("7", Integer.MAX_VALUE);
 
-        runner.run(8, 0);
+        runner.run("8", 0);
 
-        assertThat(runner.run(7, Integer.MAX_VALUE)).isEqualTo(first);
+        assertThat(runner.run("7", Integer.MAX_VALUE)).isEqualTo(first);
     }
 
-    /** Returns the sums of the counts of all runs. Each thread has its own class loader, because that has one run at a time. */
     private static Map<String, Long> search(int seeds, int threads) {
         long first = Long.getLong("raft.first", 1);
-        AtomicLong next = new AtomicLong(first);
-        Map<String, Long> totals = new ConcurrentSkipListMap<>();
-        SortedMap<Long, String> violations = new ConcurrentSkipListMap<>();
-        Runnable work = () -> {
-            LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
-            for (long seed = next.getAndIncrement(); seed < first + seeds; seed = next.getAndIncrement()) {
-                LifecycleSeedRunner.Result result = runner.run(seed, 0);
-                result.counts().forEach((what, count) -> totals.merge(what, count, Long::sum));
-                if ((seed - first + 1) % ENOUGH == 0) {
-                    System.out.println("has reached seed " + seed);
-                }
-                if (!result.violation().isEmpty()) {
-                    System.out.println("seed " + seed + ": " + result.violation());
-                    violations.put(seed, result.violation());
-                }
-            }
-        };
-        Stream.generate(() -> CompletableFuture.runAsync(work, task -> new Thread(task).start()))
-                .limit(threads)
-                .toList()
-                .forEach(CompletableFuture::join);
-        totals.forEach((what, count) -> System.out.printf("%,12d  %s%n", count, what));
-        assertThat(violations.keySet())
-                .as(() -> new LifecycleSeedRunner(Map.of())
-                        .run(violations.firstKey(), REPORTED_EVENTS)
-                        .report())
-                .isEmpty();
-        return totals;
+        List<String> plans =
+                LongStream.range(first, first + seeds).mapToObj(Long::toString).toList();
+        return SeedRunner.search(LifecycleFaultsTest::runner, plans, threads);
+    }
+
+    private static SeedRunner runner() {
+        return LifecycleRun.runner(Map.of());
     }
 }

@@ -1,22 +1,18 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.NodeId;
-import io.raftlite.RaftException;
-import io.raftlite.http.Links;
-import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.engine.EngineBootstrap;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.MemoryVolume;
-import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,12 +22,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A machine of a {@link LifecycleRun}, with a service manager that restarts its {@link LifecycleProgram}. */
-final class LifecycleHost implements SimNode {
+final class LifecycleHost extends SimNode {
     private static final long MICRO = 1_000;
     private static final Pattern CHECKED_FILES = Pattern.compile(
             "/data(/shared-log|/groups/\\w+)?/(identity|group|needs-shared-log-.*|wal-.*\\.log|snapshot-.*\\.snap)");
@@ -39,10 +35,7 @@ final class LifecycleHost implements SimNode {
     /** Databases, the trash, and files that a start deletes or overwrites. */
     private static final Pattern UNCHECKED_FILES = Pattern.compile("/state|/\\.|\\.tmp$|/lock$");
 
-    private final NodeId id;
     private final LifecycleRun run;
-    private final Lots random;
-    private final SimClock clock;
 
     /** The copies on its disk, by the name of their group. */
     private final Map<String, GroupCopy> copies = new TreeMap<>();
@@ -55,11 +48,7 @@ final class LifecycleHost implements SimNode {
     /** The commands of the catalog whose results have come in the current event. */
     private final List<CatalogCommand> acknowledged = new ArrayList<>();
 
-    private MemoryVolume volume;
-    private SimJvm jvm;
     private LifecycleProgram program;
-    private SimulatedLinks links;
-    private HttpHandler handler;
 
     /** The id in its flags, which differs from that of the machine if it runs the copy of another disk. */
     private NodeId member;
@@ -79,25 +68,20 @@ final class LifecycleHost implements SimNode {
     private boolean wasWipedAfterReturn;
     private boolean hasJoinedRestoredFounder;
     private boolean mayReturn = true;
-    private boolean isOff;
     private boolean isDamaged;
     private String damageThatRefusesStart = "";
     private long startedNanos;
-    private long listeningSinceNanos;
     private long downUntilNanos;
-    private long pausedUntilNanos;
-    private long stalledUntilNanos;
     private long slowDiskNanos;
     private String refusal = "";
 
+    /** The identity files that the current process has found, as one text. */
+    private String identitiesAtStart = "";
+
     LifecycleHost(NodeId id, LifecycleRun run, Lots random) {
-        this.id = id;
+        super(id, run, random);
         this.member = id;
         this.run = run;
-        this.random = random;
-        this.clock = new SimClock(run.eventQueue()::now);
-        this.volume = new MemoryVolume(random.next(), this::syncing);
-        clock.jump(random.between(0, 1_000 * SECOND));
     }
 
     /**
@@ -140,22 +124,24 @@ final class LifecycleHost implements SimNode {
     }
 
     private void start() {
-        if (jvm != null || !(isInstalled || hasReturned) || isHeld || now() < downUntilNanos) {
+        if (jvm() != null || !(isInstalled || hasReturned) || isHeld || now() < downUntilNanos) {
             return;
         }
         NodeId join = contact;
         note(() -> join == null ? "starts" : "starts with --join " + join);
-        SimJvm own = new SimJvm(this, run.eventQueue(), volume, random);
+        SimJvm own = launch();
         LifecycleProgram started = new LifecycleProgram(run, this);
-        jvm = own;
         program = started;
-        isOff = false;
         startedNanos = now();
-        volume.beforeAccess(this::accessing);
-        volume.shortages(run.hasFaults() ? run.settings().shortages() : 0);
+        identitiesAtStart = volume().tree(MemoryVolume.DATA).stream()
+                .filter(file -> file.endsWith("identity"))
+                .map(file -> new String(bytes(file), StandardCharsets.ISO_8859_1))
+                .collect(Collectors.joining());
+        volume().beforeAccess(this::accessing);
+        volume().shortages(run.hasFaults() ? run.settings().shortages() : 0);
         run.count(
                 LifecycleSituation.REMOVED_NODE_STARTED,
-                !copies.isEmpty() && run.checker().isRemoved(id));
+                !copies.isEmpty() && run.checker().isRemoved(id()));
         own.enterIn(threadNanos(), () -> {
             try {
                 refusal = "";
@@ -182,10 +168,10 @@ final class LifecycleHost implements SimNode {
                 ? hasReplacedDisk() && refusal.contains("has not joined yet; start it with --join")
                 : refusal.startsWith("--join");
         SafetyChecker.require(
-                isOfContact || volume.wasShort() || mayHalt(failure),
-                "a node refuses to start on its intact disk: " + id + ": " + refusal);
+                isOfContact || volume().wasShort() || mayHalt(failure),
+                "a node refuses to start on its intact disk: " + id() + ": " + refusal);
         if (isOfContact) {
-            contact = run.operator().anyNodeBut(id);
+            contact = run.operator().anyNodeBut(id());
         }
         end(false);
         startIn(random.between(SECOND / 2, isCondemned() ? 20 * SECOND : 3 * SECOND));
@@ -207,22 +193,22 @@ final class LifecycleHost implements SimNode {
 
     /** Returns whether the node has marked data on its disk as that of a second log. */
     boolean hasWrongData() {
-        return volume.tree(MemoryVolume.DATA).stream().anyMatch(file -> file.endsWith("wrong-data"));
+        return volume().tree(MemoryVolume.DATA).stream().anyMatch(file -> file.endsWith("wrong-data"));
     }
 
     /** Returns whether the current process has lacked space or descriptors, or had an error of its disk. */
     boolean hasDiskFault() {
-        return volume.wasShort() || volume.hasFailed();
+        return volume().wasShort() || volume().hasFailed();
     }
 
     /** Returns whether a running group may halt. A log waits for space, and neither a database nor a restore can. */
     boolean mayHalt(Throwable cause) {
-        return run.excuse(LifecycleExcuse.HALT_ON_FAILED_DISK, volume.hasFailed())
+        return run.excuse(LifecycleExcuse.HALT_ON_FAILED_DISK, volume().hasFailed())
                 || run.excuse(
                         LifecycleExcuse.HALT_OF_EARLIER_RELEASE, run.releases().isTooOld(this, cause))
                 || run.excuse(
                         LifecycleExcuse.HALT_ON_SHORT_DISK,
-                        volume.wasShort()
+                        volume().wasShort()
                                 && (run.settings().hasDatabases()
                                         || copies.values().stream().anyMatch(copy -> copy.group.gotBackup)))
                 || run.excuse(
@@ -264,17 +250,16 @@ final class LifecycleHost implements SimNode {
 
     @Override
     public boolean explains(String line, Throwable cause) {
-        // A backup fails if its leader is lost.
-        return (cause instanceof RaftException && line.startsWith("cannot send a response"))
+        return super.explains(line, cause)
                 // Work beside the log may fail, such as reading a snapshot for a peer.
-                || volume.wasShort()
+                || volume().wasShort()
                 || isDamaged
                 || mayHalt(cause);
     }
 
     /** Restarts the process a while after one of its groups has halted. */
     void halted() {
-        SimJvm own = jvm;
+        SimJvm own = jvm();
         run.eventQueue().in(random.between(0, 2 * SECOND), () -> {
             if (!own.hasEnded()) {
                 crash(0);
@@ -290,7 +275,7 @@ final class LifecycleHost implements SimNode {
 
     /** Closes the node in order, as on {@code SIGTERM}, and keeps it down for a time. */
     void stop(long downNanos) {
-        SimJvm own = jvm;
+        SimJvm own = jvm();
         if (program == null || !program.beginClose()) {
             return;
         }
@@ -310,31 +295,20 @@ final class LifecycleHost implements SimNode {
         run.eventQueue().at(downUntilNanos, this::start);
     }
 
-    private void end(boolean losesPower) {
-        SimJvm ending = jvm;
-        if (ending == null) {
+    @Override
+    public void end(boolean losesPower) {
+        if (jvm() == null) {
             return;
         }
         afterEvent();
         note(() -> losesPower ? "loses its power" : "ends");
-        jvm = null;
+        run.count(LifecycleSituation.POWER_LOSS, losesPower);
         acknowledged.clear();
         program = null;
-        links = null;
-        handler = null;
-        pausedUntilNanos = 0;
-        isOff = losesPower;
-        ending.end();
-        volume.endProcess();
+        super.end(losesPower);
         for (GroupCopy copy : copies.values()) {
             copy.ranUntil(now());
             copy.node = null;
-        }
-        run.sockets().ended(ending, losesPower);
-        run.http().ended(ending);
-        if (losesPower) {
-            run.count(LifecycleSituation.POWER_LOSS, true);
-            volume.losePower();
         }
     }
 
@@ -356,7 +330,7 @@ final class LifecycleHost implements SimNode {
         hasJoinedRestoredFounder = false;
         replaceLostContact();
         refusal = "";
-        volume = new MemoryVolume(random.next(), this::syncing);
+        replaceDisk();
         startIn(downNanos);
     }
 
@@ -379,14 +353,14 @@ final class LifecycleHost implements SimNode {
     boolean damage() {
         end(random.happens(0.5));
         // A missing file of another kind cannot be detected; see disk-format.md.
-        List<Path> files = volume.tree(MemoryVolume.DATA).stream()
+        List<Path> files = volume().tree(MemoryVolume.DATA).stream()
                 .filter(file -> CHECKED_FILES.matcher(file.toString()).matches())
                 .toList();
         if (!files.isEmpty()) {
             Path file = random.oneOf(files);
             long keptBytes = random.oneOf(List.of(-1L, 0L, random.between(1, 600), random.between(1, 2_000)));
             note(() -> "keeps " + keptBytes + " bytes of " + file);
-            volume.damage(file, keptBytes);
+            volume().damage(file, keptBytes);
             isDamaged = true;
             copies.values().forEach(copy -> copy.isDamaged = true);
         }
@@ -401,8 +375,8 @@ final class LifecycleHost implements SimNode {
             startIn(random.between(0, SECOND));
         }
         Map<String, List<Path>> kinds = new TreeMap<>();
-        for (Path file : volume.tree(MemoryVolume.DATA)) {
-            if (!volume.isDirectory(file)
+        for (Path file : volume().tree(MemoryVolume.DATA)) {
+            if (!volume().isDirectory(file)
                     && usedBytes(file) > 0
                     && !UNCHECKED_FILES.matcher(file.toString()).find()) {
                 kinds.computeIfAbsent(
@@ -421,7 +395,7 @@ final class LifecycleHost implements SimNode {
         int bit = (int) random.between(0, 7);
         note(() -> "gets bit " + bit + " of byte " + offset + " of " + file + " flipped");
         run.count("flip in " + kind);
-        volume.flip(file, offset, bit);
+        volume().flip(file, offset, bit);
         isDamaged = true;
         // A damaged last record looks like a write that a power loss has torn.
         copies.values().forEach(copy -> copy.mayForget(now()));
@@ -429,20 +403,24 @@ final class LifecycleHost implements SimNode {
 
     /** Returns the size of a file without the zeros at its end. */
     private int usedBytes(Path file) {
+        byte[] bytes = bytes(file);
+        int used = bytes.length;
+        while (used > 0 && bytes[used - 1] == 0) {
+            used--;
+        }
+        return used;
+    }
+
+    private byte[] bytes(Path file) {
         try {
-            byte[] bytes = volume.bytes(file);
-            int used = bytes.length;
-            while (used > 0 && bytes[used - 1] == 0) {
-                used--;
-            }
-            return used;
+            return volume().bytes(file);
         } catch (NoSuchFileException impossible) {
             throw new UncheckedIOException(impossible);
         }
     }
 
     MachineImage image(long seed) {
-        return new MachineImage(this, now(), volume.copy(seed, file -> {}), contact);
+        return new MachineImage(this, now(), volume().copy(seed, file -> {}), contact);
     }
 
     /** Ends the process, and starts it on an earlier image of its machine. */
@@ -450,7 +428,7 @@ final class LifecycleHost implements SimNode {
         end(true);
         note(() -> "is rolled back to its image from " + image.nanos() / FaultContext.MILLI + " ms");
         run.checker().requireTrash(this);
-        volume = image.volume().copy(random.next(), this::syncing);
+        replaceDisk(image.volume());
         contact = image.contact();
         isHeld = false;
         // The simulator itself has destroyed the copies that are newer than the image.
@@ -462,10 +440,10 @@ final class LifecycleHost implements SimNode {
 
     /** Gives a stopped machine the disk and the flags of an image, without notifying {@link LifecycleChecker}. */
     void takeDisk(MachineImage image) {
-        note(() -> "gets the disk of " + image.host().id + " from " + image.nanos() / FaultContext.MILLI + " ms");
-        volume = image.volume().copy(random.next(), this::syncing);
+        note(() -> "gets the disk of " + image.host().id() + " from " + image.nanos() / FaultContext.MILLI + " ms");
+        replaceDisk(image.volume());
         contact = image.contact();
-        member = image.host().id;
+        member = image.host().id();
         isInstalled = true;
     }
 
@@ -478,7 +456,7 @@ final class LifecycleHost implements SimNode {
         end(false);
         note(() -> "has " + directory + " moved aside");
         try {
-            volume.move(directory, MemoryVolume.DATA.resolveSibling("aside-" + now()));
+            volume().move(directory, MemoryVolume.DATA.resolveSibling("aside-" + now()));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -506,7 +484,7 @@ final class LifecycleHost implements SimNode {
     /** Lost nodes that come back with their majority are another cluster, which a new node would join. */
     private void replaceLostContact() {
         if (contact != null && (run.host(contact).isLost || run.host(contact).isRemovedWithSecondLog())) {
-            contact = run.operator().anyNodeBut(id);
+            contact = run.operator().anyNodeBut(id());
         }
     }
 
@@ -514,8 +492,8 @@ final class LifecycleHost implements SimNode {
     private boolean isRemovedWithSecondLog() {
         GroupHistory root = run.checker().root();
         return !run.hasFaults()
-                && run.checker().isRemoved(id)
-                && root.copyAt(id).filter(copy -> !root.isOfFirstLog(copy)).isPresent();
+                && run.checker().isRemoved(id())
+                && root.copyAt(id()).filter(copy -> !root.isOfFirstLog(copy)).isPresent();
     }
 
     /** Takes the machine out of service, and wipes its disk. */
@@ -550,13 +528,14 @@ final class LifecycleHost implements SimNode {
         return startedNanos <= nanos;
     }
 
+    /** Returns whether the disk had a directory of a cluster before the current process began. */
+    boolean hadAtStart(String cluster) {
+        return identitiesAtStart.contains(cluster);
+    }
+
     /** Returns for how long the current process has run. */
     long uptimeNanos() {
         return now() - startedNanos;
-    }
-
-    long listeningSinceNanos() {
-        return listeningSinceNanos;
     }
 
     /** Returns whether a stop was requested; its groups may not have noticed that yet. */
@@ -571,8 +550,10 @@ final class LifecycleHost implements SimNode {
     /** Returns whether damage has taken the file that marks a directory as that of a run-time group. */
     boolean lacksGroupFile(String group) {
         return isDamaged
-                && !volume.exists(
-                        MemoryVolume.DATA.resolve("groups").resolve(group).resolve("group"));
+                && !volume().exists(MemoryVolume.DATA
+                        .resolve("groups")
+                        .resolve(group)
+                        .resolve("group"));
     }
 
     boolean hasReturned() {
@@ -628,32 +609,23 @@ final class LifecycleHost implements SimNode {
 
     /** Runs a command on the disk of the stopped node, and returns whether it has succeeded; blocks. */
     boolean runCommand(BooleanSupplier command) {
-        if (jvm != null) {
+        if (jvm() != null) {
             return false;
         }
-        SimJvm own = new SimJvm(this, run.eventQueue(), volume, random);
+        SimJvm own = launch();
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        jvm = own;
         own.enterIn(threadNanos(), () -> result.complete(command.getAsBoolean() && !own.hasEnded()));
         run.threads().await(() -> result.isDone() || own.hasEnded(), 200 * SECOND);
         crash(0);
         return result.getNow(false);
     }
 
-    /** Ends the process at the end of a run. */
-    void abandon() {
-        if (jvm != null) {
-            jvm.end();
-            run.http().ended(jvm);
-        }
-    }
-
     /** Ends the faults of this machine, and a process whose disk has failed. */
     void endFaults() {
-        volume.calm();
-        stalledUntilNanos = 0;
+        volume().calm();
+        stallDisk(0);
         slowDiskNanos = 0;
-        if (volume.hasFailed()) {
+        if (volume().hasFailed()) {
             end(false);
         }
         comeBack();
@@ -676,7 +648,7 @@ final class LifecycleHost implements SimNode {
                 .catalogs()
                 .latest()
                 .group(name)
-                .filter(group -> group.founders().containsKey(id.value()))
+                .filter(group -> group.founders().containsKey(id().value()))
                 .isPresent();
         double probability = run.settings().lateStarts() * (isFounder ? 1 : 0.2);
         long untilNanos = lateUntilNanos.computeIfAbsent(
@@ -689,7 +661,8 @@ final class LifecycleHost implements SimNode {
     }
 
     /** Sometimes lets other threads run during an fsync. Each such wait costs two switches of real threads. */
-    private void syncing(Path file) {
+    @Override
+    protected void syncing(Path file) {
         if (random.happens(0.01)) {
             SimJvm.current().sleep(diskNanos());
         }
@@ -702,13 +675,10 @@ final class LifecycleHost implements SimNode {
         }
     }
 
-    void pause(long nanos) {
-        pausedUntilNanos = Math.max(pausedUntilNanos, now() + nanos);
-        run.reachability().disturb(id, nanos);
-    }
-
-    void stallDisk(long nanos) {
-        stalledUntilNanos = now() + nanos;
+    @Override
+    public void pause(long nanos) {
+        super.pause(nanos);
+        run.reachability().disturb(id(), nanos);
     }
 
     /** Makes each command of the program's state machines hang until this is called with false. */
@@ -727,28 +697,11 @@ final class LifecycleHost implements SimNode {
 
     /** Returns whether the process runs, and is not paused. */
     boolean isAwake() {
-        return isListening() && pausedUntilNanos <= now();
+        return isListening() && pausedUntilNanos() <= now();
     }
 
     private long now() {
         return run.eventQueue().now();
-    }
-
-    @Override
-    public Links createLinks(String name, Duration electionTimeout) {
-        SimJvm own = SimJvm.current();
-        SimulatedLinks created =
-                new SimulatedLinks(name, electionTimeout, run.sockets().of(this, own));
-        links = own.hasEnded() ? links : created;
-        return created.links();
-    }
-
-    @Override
-    public void listen(HttpHandler port) {
-        if (!SimJvm.current().hasEnded()) {
-            handler = port;
-            listeningSinceNanos = now();
-        }
     }
 
     @Override
@@ -783,7 +736,7 @@ final class LifecycleHost implements SimNode {
     }
 
     @Override
-    public void acknowledged(SimJvm sender, CatalogCommand command) {
+    protected void acknowledged(SimJvm sender, CatalogCommand command) {
         if (!sender.hasEnded()) {
             acknowledged.add(command);
         }
@@ -822,36 +775,9 @@ final class LifecycleHost implements SimNode {
         copies.remove(copy.group.name, copy);
     }
 
-    HttpHandler handler() {
-        return handler;
-    }
-
-    SimHttp http() {
-        return run.http();
-    }
-
-    MemoryVolume volume() {
-        return volume;
-    }
-
     @Override
-    public MemoryVolume.Sizes sizes() {
+    protected MemoryVolume.Sizes sizes() {
         return run.settings().sizes();
-    }
-
-    @Override
-    public NodeId id() {
-        return id;
-    }
-
-    @Override
-    public SimClock clock() {
-        return clock;
-    }
-
-    @Override
-    public long pausedUntilNanos() {
-        return pausedUntilNanos;
     }
 
     @Override
@@ -863,35 +789,5 @@ final class LifecycleHost implements SimNode {
     public long diskNanos() {
         Faults faults = run.settings().baseline();
         return random.between(faults.minFlush().toNanos(), faults.maxFlush().toNanos() + slowDiskNanos);
-    }
-
-    @Override
-    public boolean isDiskStalled() {
-        return now() < stalledUntilNanos;
-    }
-
-    @Override
-    public boolean isOff() {
-        return isOff;
-    }
-
-    @Override
-    public boolean isListening() {
-        return handler != null;
-    }
-
-    @Override
-    public SimJvm jvm() {
-        return jvm;
-    }
-
-    @Override
-    public SimulatedLinks links() {
-        return links;
-    }
-
-    @Override
-    public void note(Supplier<String> text) {
-        run.note(() -> id + " " + text.get());
     }
 }

@@ -1,7 +1,7 @@
 package io.raftlite.sim;
 
 import static io.raftlite.sim.FaultContext.MILLI;
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.storage.MemoryVolume;

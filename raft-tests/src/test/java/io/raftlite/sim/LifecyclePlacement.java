@@ -1,6 +1,6 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.NodeId;
 import io.raftlite.client.MovePlan;
@@ -139,7 +139,7 @@ final class LifecyclePlacement {
     }
 
     /** After an interruption, the cluster ends the changes that have begun. */
-    private boolean execute(String name, OperatorMachine.Command command) {
+    private boolean execute(String name, AdminCommand command) {
         boolean isOfFaults = run.hasFaults();
         BooleanSupplier isInterrupted = () -> {
             boolean stops = isOfFaults && (!mayOperate() || random.happens(settings.interruptions()));

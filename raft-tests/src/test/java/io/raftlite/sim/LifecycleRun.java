@@ -1,12 +1,10 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.FaultContext.MILLI;
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -16,17 +14,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
- * One run in which operators create, move and delete groups, and add, remove and wipe nodes, under writes and faults. The nodes are
- * the shipped classes, so it needs an {@link EngineClassLoader}. Everything follows from the seed.
+ * One run in which operators create, move and delete groups, and add, remove and wipe nodes, under writes and faults.
+ * Everything follows from the seed.
  */
-final class LifecycleRun implements SimWorld {
+public final class LifecycleRun extends SimRun {
     /** The faults of a busy run end early, because many short runs find more than a few long ones. */
     private static final long MAX_FAULT_EVENTS = 30_000;
 
-    private static final long MAX_EVENTS = 3_000_000;
     private static final long MINORITY_TIMEOUT_NANOS = 60 * SECOND;
 
     /** Ends a run without a failure, because the manual promises nothing more. */
@@ -34,20 +30,11 @@ final class LifecycleRun implements SimWorld {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Event(long nanos, Supplier<String> text) {}
-
     private final LifecycleSettings settings;
-    private final EventQueue eventQueue = new EventQueue();
     private final Map<NodeId, LifecycleHost> hosts = new TreeMap<>();
-    private final SimThreads threads = new SimThreads(eventQueue, this::endProcesses);
-    private final SimHttp http = new SimHttp(this);
     private final Reachability reachability = new Reachability(this);
     private final LifecycleChecker checker = new LifecycleChecker(this);
-    private final Map<String, Long> counts = new TreeMap<>();
     private final Set<LifecycleExcuse> usedExcuses = EnumSet.noneOf(LifecycleExcuse.class);
-    private final List<Event> events = new ArrayList<>();
-    private final SimNetwork network;
-    private final SimSockets sockets;
     private final LifecycleOperator operator;
     private final LifecycleNemesis nemesis;
     private final LifecycleWorkload workload;
@@ -71,14 +58,19 @@ final class LifecycleRun implements SimWorld {
      * Returns the run of a seed; every third one is an everyday run. Each kind numbers its runs without gaps, so that the share of
      * everyday runs takes no run with disasters out of the search.
      */
-    static LifecycleRun of(long seed) {
+    public static LifecycleRun of(String plan) {
+        long seed = Long.parseLong(plan);
         return seed % 3 == 0 ? new LifecycleRun(-seed / 3, true) : new LifecycleRun(seed - seed / 3, false);
     }
 
+    /** Returns a runner of seeds, which loads some classes instead of the compiled ones. */
+    public static SeedRunner runner(Map<String, byte[]> mutated) {
+        return new SeedRunner(LifecycleRun.class, "LifecycleFaultsTest", Redirects.OF_NODES_AND_CLIENTS, mutated);
+    }
+
     private LifecycleRun(long seed, boolean isEveryday) {
+        super(seed);
         this.settings = LifecycleSettings.of(seed, isEveryday);
-        this.network = new SimNetwork(seed, eventQueue, new Observers());
-        this.sockets = new SimSockets(this, new Lots(seed, "sockets"));
         this.operator = new LifecycleOperator(this, new Lots(seed, "operator"));
         this.nemesis = new LifecycleNemesis(this, new Lots(seed, "nemesis"));
         this.random = new Lots(seed, "clients");
@@ -99,47 +91,37 @@ final class LifecycleRun implements SimWorld {
         }
     }
 
-    /** Runs the seed, and returns its failure. */
-    Optional<Throwable> run() {
-        SimJvm.reset();
-        network.faults(settings.baseline());
-        eventQueue.limit(MAX_EVENTS);
-        Optional<Throwable> failure = threads.run(() -> {
-                    begin();
-                    if (!settings.isEveryday()) {
-                        eventQueue.in(0, this::runDisasters);
-                    }
-                    threads.await(() -> eventQueue.executed() > MAX_FAULT_EVENTS, settings.faultsNanos());
-                    endFaults();
-                    while (hasDisaster) {
-                        threads.sleep(SECOND);
-                    }
-                    checkLiveness();
-                    hosts.values().forEach(checker::requireTrash);
-                    if (!settings.isEveryday() && isSound()) {
-                        splits.execute();
-                    }
-                })
-                .filter(cause -> !(cause instanceof ClusterSplit));
-        counts.put("runs", 1L);
-        counts.put("runs with " + settings.bootstrap(), 1L);
+    @Override
+    protected Optional<Throwable> run(int events) {
+        count("runs with " + settings.bootstrap());
         count(LifecycleSituation.EVERYDAY_RUN, settings.isEveryday());
-        counts.put("events", eventQueue.executed());
-        counts.put("blocked tasks", threads.blocks());
-        counts.put("simulated seconds", eventQueue.now() / SECOND);
-        return failure;
+        return super.run(events).filter(cause -> !(cause instanceof ClusterSplit));
+    }
+
+    @Override
+    protected void script() {
+        network().faults(settings.baseline());
+        begin();
+        if (!settings.isEveryday()) {
+            eventQueue().in(0, this::runDisasters);
+        }
+        threads().await(() -> eventQueue().executed() > MAX_FAULT_EVENTS, settings.faultsNanos());
+        endFaults();
+        while (hasDisaster) {
+            threads().sleep(SECOND);
+        }
+        checkLiveness();
+        hosts.values().forEach(checker::requireTrash);
+        if (!settings.isEveryday() && isSound()) {
+            splits.execute();
+        }
     }
 
     /** Returns whether the cluster has come to rest, and no repair has given up a group since. */
     private boolean isSound() {
-        return counts.containsKey(LifecycleSituation.CLUSTER_AT_REST.name())
+        return counts().containsKey(LifecycleSituation.CLUSTER_AT_REST.name())
                 && !usedExcuses.contains(LifecycleExcuse.NO_INTACT_QUORUM)
                 && checker.groups().stream().noneMatch(group -> group.hasUnnoticedOldCopy);
-    }
-
-    private void endProcesses() {
-        hosts.values().forEach(LifecycleHost::abandon);
-        operatorMachine.jvm().end();
     }
 
     private void begin() {
@@ -200,11 +182,12 @@ final class LifecycleRun implements SimWorld {
         founders.executeEarly();
         hasDisaster = false;
         double share = disasters.recoveryAfter();
-        threads.await(() -> eventQueue.executed() > share * MAX_FAULT_EVENTS, (long) (share * settings.faultsNanos()));
+        threads().await(() -> eventQueue().executed() > share * MAX_FAULT_EVENTS, (long)
+                (share * settings.faultsNanos()));
         hasDisaster = hasFaults;
         disasters.recovery().ifPresent(recovery::execute);
         if (disasters.recovery().isPresent() && disasters.hasSecondRecovery()) {
-            threads.await(() -> !hasFaults, random.between(0, 15 * SECOND));
+            threads().await(() -> !hasFaults, random.between(0, 15 * SECOND));
             recovery.execute(random.oneOf(List.of(LifecycleRecovery.Operation.values())));
         }
         if (hasDisaster) {
@@ -221,7 +204,7 @@ final class LifecycleRun implements SimWorld {
             checker.tick();
             rollbacks.tick();
         });
-        eventQueue.in(SECOND, this::tick);
+        eventQueue().in(SECOND, this::tick);
     }
 
     void elected(GroupCopy leader) {
@@ -233,17 +216,18 @@ final class LifecycleRun implements SimWorld {
     private void endFaults() {
         note(() -> "the faults end");
         hasFaults = false;
-        network.heal();
-        network.faults(settings.baseline());
-        sockets.heal();
+        network().heal();
+        network().faults(settings.baseline());
+        sockets().heal();
         releases.complete();
         hosts.values().forEach(LifecycleHost::endFaults);
     }
 
     private void checkLiveness() {
         // A pause cannot be cut short.
-        hosts.values().forEach(host -> threads.sleep(host.pausedUntilNanos() - eventQueue.now()));
-        long calmNanos = eventQueue.now();
+        hosts.values().forEach(host -> threads()
+                .sleep(host.pausedUntilNanos() - eventQueue().now()));
+        long calmNanos = eventQueue().now();
         if (checker.root() != null && random.happens(0.25)) {
             checkLivenessWithout(host(random.oneOf(checker.nodes())));
         }
@@ -257,7 +241,7 @@ final class LifecycleRun implements SimWorld {
                     GroupCopy copy =
                             group.copyAt(random.oneOf(group.committed.voters())).orElseThrow();
                     CompletableFuture<Boolean> isDone = workload.write(copy, true);
-                    threads.await(isDone::isDone, 15 * SECOND);
+                    threads().await(isDone::isDone, 15 * SECOND);
                     checker.require(isDone.getNow(false), group, "a group at rest takes no write", copy);
                 }
             }
@@ -270,12 +254,16 @@ final class LifecycleRun implements SimWorld {
         }
         // Copies outside of the cluster must have stopped by now.
         if (workload.runningCopies().stream().anyMatch(copy -> copy.group.isDeleted)) {
-            threads.sleep(calmNanos + LifecycleChecker.LEARNING_NANOS + 5 * SECOND - eventQueue.now());
+            threads()
+                    .sleep(calmNanos
+                            + LifecycleChecker.LEARNING_NANOS
+                            + 5 * SECOND
+                            - eventQueue().now());
         }
         for (GroupCopy copy : workload.runningCopies()) {
             var unused = workload.write(copy, false);
         }
-        threads.sleep(SECOND);
+        threads().sleep(SECOND);
     }
 
     /** Keeps a node down, or stalled. Each group must take a write whose other voters are a majority, before anybody repairs anything. */
@@ -285,7 +273,7 @@ final class LifecycleRun implements SimWorld {
             case 1 -> absent.stallDisk(2 * MINORITY_TIMEOUT_NANOS);
             default -> absent.hold();
         }
-        long deadlineNanos = eventQueue.now() + MINORITY_TIMEOUT_NANOS;
+        long deadlineNanos = eventQueue().now() + MINORITY_TIMEOUT_NANOS;
         for (GroupHistory group : operator.liveGroups()) {
             Predicate<NodeId> serves = node -> !node.equals(absent.id())
                     && group.copyAt(node)
@@ -301,13 +289,13 @@ final class LifecycleRun implements SimWorld {
                         group.committed.voters().stream().filter(serves).toList());
                 CompletableFuture<Boolean> isDone =
                         workload.write(group.copyAt(voter).orElseThrow(), true);
-                threads.await(isDone::isDone, 15 * SECOND);
+                threads().await(isDone::isDone, 15 * SECOND);
                 if (isDone.getNow(false)) {
                     count(LifecycleSituation.WRITE_WITHOUT_ONE_NODE, true);
                     break;
                 }
-                SafetyChecker.require(eventQueue.now() < deadlineNanos, "a majority takes no write: " + group);
-                threads.sleep(SECOND);
+                SafetyChecker.require(eventQueue().now() < deadlineNanos, "a majority takes no write: " + group);
+                threads().sleep(SECOND);
             }
         }
         absent.hangMachines(false);
@@ -319,12 +307,12 @@ final class LifecycleRun implements SimWorld {
     boolean excuse(LifecycleExcuse excuse, boolean applies) {
         if (applies && settings.isEveryday() && !excuse.isEveryday()) {
             // The run fails in an event of its own, because a node would catch the violation.
-            eventQueue.in(0, () -> SafetyChecker.require(false, "an everyday run needs an excuse: " + excuse));
+            eventQueue().in(0, () -> SafetyChecker.require(false, "an everyday run needs an excuse: " + excuse));
             return false;
         }
         if (applies) {
             usedExcuses.add(excuse);
-            counts.put("excuse " + excuse + " with " + settings.bootstrap(), 1L);
+            counts().put("excuse " + excuse + " with " + settings.bootstrap(), 1L);
         }
         return applies;
     }
@@ -361,48 +349,8 @@ final class LifecycleRun implements SimWorld {
         return backups;
     }
 
-    void note(Supplier<String> text) {
-        events.add(new Event(eventQueue.now(), text));
-    }
-
-    /** Returns the last events, as lines. */
-    List<String> trace(int count) {
-        return events.subList(Math.max(0, events.size() - count), events.size()).stream()
-                .map(event -> String.format("%10.3f ms  %s", (double) event.nanos / MILLI, event.text.get()))
-                .toList();
-    }
-
-    void count(String what) {
-        counts.merge(what, 1L, Long::sum);
-    }
-
-    void count(LifecycleSituation situation, boolean isReached) {
-        if (isReached) {
-            count(situation.name());
-        }
-    }
-
-    @Override
-    public void count(EngineSituation situation, boolean isReached) {}
-
-    Map<String, Long> counts() {
-        return counts;
-    }
-
     LifecycleSettings settings() {
         return settings;
-    }
-
-    SimThreads threads() {
-        return threads;
-    }
-
-    SimSockets sockets() {
-        return sockets;
-    }
-
-    SimHttp http() {
-        return http;
     }
 
     LifecycleChecker checker() {
@@ -456,13 +404,15 @@ final class LifecycleRun implements SimWorld {
     }
 
     @Override
-    public EventQueue eventQueue() {
-        return eventQueue;
+    protected String choices() {
+        return settings.toString();
     }
 
     @Override
-    public SimNetwork network() {
-        return network;
+    protected SimConnection connect(SimJvm opener, NodeId address, SimNode node) {
+        return opener.host() instanceof SplitWorkload users
+                ? users.connect(opener, (LifecycleHost) node)
+                : new LifecycleConnection(this, opener, (LifecycleHost) node);
     }
 
     @Override

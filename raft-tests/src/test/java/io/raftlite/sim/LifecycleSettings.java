@@ -1,5 +1,7 @@
 package io.raftlite.sim;
 
+import static io.raftlite.sim.SimRun.SECOND;
+
 import io.raftlite.Bootstrap;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.sim.LifecycleNemesis.Fault;
@@ -74,8 +76,6 @@ record LifecycleSettings(
     static final List<String> IDS = List.of("A", "B", "C", "D", "E", "F");
 
     static final String STANDBY = "F";
-
-    static final long SECOND = 1_000 * FaultContext.MILLI;
 
     static LifecycleSettings of(long seed, boolean isEveryday) {
         Lots random = new Lots(seed, "lifecycle");

@@ -1,6 +1,6 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
@@ -38,7 +38,7 @@ final class LifecycleSplits {
     private List<GroupHistory> groups;
 
     private SplitChecker checker;
-    private SplitClient production;
+    private SplitWorkload production;
 
     /** The disks of the survivors from just before their recovery. */
     private List<MachineImage> images;
@@ -60,7 +60,7 @@ final class LifecycleSplits {
         if (!isUsed || !prepare()) {
             return;
         }
-        production = new SplitClient(run, checker, random, random.oneOf(old));
+        production = new SplitWorkload(run, checker, random, random.oneOf(old));
         requireProduction("a group at rest takes no write over HTTP");
         production.start(groups);
         faults.start();
@@ -151,7 +151,7 @@ final class LifecycleSplits {
         }
         nodes.start(List.of(spare));
         List<GroupHistory> all = withoutCatalog(run.operator().liveGroups());
-        SplitClient client = new SplitClient(run, checker, random, spare);
+        SplitWorkload client = new SplitWorkload(run, checker, random, spare);
         // Without the mark, the copy names its recorded address, so its clients must not learn addresses.
         if (isMarked) {
             client.start(all);
@@ -186,7 +186,14 @@ final class LifecycleSplits {
                 survivors.stream().filter(host -> !checker.isHeld(host)).toList();
         nodes.stop(undecided);
         nodes.start(undecided);
-        run.threads().sleep(3 * SECOND);
+        // A start waits for the connect timeout of each node that has no power.
+        run.threads()
+                .await(
+                        () -> undecided.stream()
+                                .allMatch(host ->
+                                        host.program() != null && host.program().hasStarted()),
+                        15 * SECOND);
+        run.threads().sleep(2 * SECOND);
         return undecided.isEmpty();
     }
 
@@ -209,7 +216,7 @@ final class LifecycleSplits {
         } else {
             recoverOnline();
         }
-        SplitClient client = new SplitClient(run, checker, random, survivors.get(0));
+        SplitWorkload client = new SplitWorkload(run, checker, random, survivors.get(0));
         for (GroupHistory group : groups) {
             faults.repeat(
                     "the recovered side takes no write: " + group,

@@ -2,7 +2,7 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.HolderChecker.HOLDERS;
 import static io.raftlite.sim.HolderChecker.LOCKS;
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;

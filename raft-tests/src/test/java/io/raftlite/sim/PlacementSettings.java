@@ -30,7 +30,7 @@ record PlacementSettings(
         operations.addAll(List.of(Operation.values()));
         return new PlacementSettings(
                 operations,
-                random.oneOf(List.of(2L, 5L, 10L)) * LifecycleSettings.SECOND,
+                random.oneOf(List.of(2L, 5L, 10L)) * SimRun.SECOND,
                 random.oneOf(ZONES),
                 random.oneOf(List.of(0.0, 0.1, 0.4)));
     }

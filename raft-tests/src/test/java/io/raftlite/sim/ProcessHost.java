@@ -1,45 +1,52 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.FaultContext.MILLI;
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.MILLI;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.NodeId;
+import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.storage.MemoryVolume;
+import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** A machine of a {@link ClientRun}, with one process at a time. */
-abstract class ProcessHost implements SimMachine {
-    final ClientRun run;
-    final Lots random;
+/** A machine of a {@link SimRun}, with its clock and disk. It runs one process at a time; only a {@link SimNode} listens. */
+public class ProcessHost implements SimMachine {
+    public final Lots random;
+
     private final NodeId id;
+    private final SimRun run;
     private final SimClock clock;
-    private final MemoryVolume volume;
+
+    private MemoryVolume volume;
     private SimJvm jvm;
     private long pausedUntilNanos;
     private boolean isOff;
 
-    ProcessHost(NodeId id, ClientRun run) {
+    public ProcessHost(NodeId id, SimRun run, Lots random) {
         this.id = id;
         this.run = run;
-        this.random = new Lots(run.plan().seed(), "host " + id);
+        this.random = random;
         this.clock = new SimClock(run::now);
-        this.volume = new MemoryVolume(random.next(), file -> {});
+        this.volume = new MemoryVolume(random.next(), this::syncing);
         clock.jump(random.between(0, 1_000 * SECOND));
     }
 
-    /** Starts a process, unless one runs. */
-    void start() {
-        if (jvm == null) {
-            isOff = false;
-            jvm = new SimJvm(this, run.eventQueue(), volume, random);
-            jvm.enterIn(0, this::runProgram);
-        }
+    /** Starts the process of this machine, without a task. */
+    public final SimJvm launch() {
+        isOff = false;
+        jvm = newProcess();
+        return jvm;
     }
 
-    /** The first task of a new process; may block. */
-    abstract void runProgram();
+    /** Returns a process beside that of {@link #launch}, which no fault of this machine ends. */
+    protected final SimJvm newProcess() {
+        SimJvm process = new SimJvm(this, run.eventQueue(), volume, random);
+        run.add(process);
+        return process;
+    }
 
-    void end(boolean losesPower) {
+    /** Ends the process, if one runs. */
+    public void end(boolean losesPower) {
         SimJvm ending = jvm;
         if (ending == null) {
             return;
@@ -56,9 +63,35 @@ abstract class ProcessHost implements SimMachine {
         }
     }
 
-    void pause(long nanos) {
+    public void pause(long nanos) {
         pausedUntilNanos = Math.max(pausedUntilNanos, run.now() + nanos);
     }
+
+    public MemoryVolume volume() {
+        return volume;
+    }
+
+    /** Gives the machine an empty disk. */
+    protected final void replaceDisk() {
+        volume = new MemoryVolume(random.next(), this::syncing);
+    }
+
+    /** Gives the machine a copy of another disk. */
+    protected final void replaceDisk(MemoryVolume image) {
+        volume = image.copy(random.next(), this::syncing);
+    }
+
+    /** Called before an fsync; may block, so that other threads run. */
+    protected void syncing(Path file) {}
+
+    /** Called when the process begins an HTTP call. */
+    protected void calls() {}
+
+    /** Called when a call needs a new connection. */
+    protected void connects() {}
+
+    /** Called when a new connection for a path fails. */
+    protected void cannotReach(SimNode node, String path) {}
 
     @Override
     public NodeId id() {
@@ -86,13 +119,28 @@ abstract class ProcessHost implements SimMachine {
     }
 
     @Override
+    public boolean isDiskStalled() {
+        return false;
+    }
+
+    @Override
     public boolean isOff() {
         return isOff;
     }
 
     @Override
+    public boolean isListening() {
+        return false;
+    }
+
+    @Override
     public SimJvm jvm() {
         return jvm;
+    }
+
+    @Override
+    public SimulatedLinks links() {
+        throw new UnsupportedOperationException("only a node has links");
     }
 
     @Override

@@ -145,15 +145,17 @@ final class RecoveryChecker {
     }
 
     /** Checks a survivor that applies a plan which lost nodes have overtaken. If it could not ask them, the cluster may be split. */
-    private void appliesOvertaken(GroupCopy copy) {
+    private void appliesOvertaken(GroupCopy copy, String cluster) {
         checker.require(!isReplaced, copy.group, "a survivor applies a plan that was replaced", copy);
         List<GroupCopy> rivals = returned.stream()
                 .filter(other -> other.group == copy.group && other.isKept())
                 .toList();
         for (GroupCopy rival : rivals) {
             long nanos = copy.host.uptimeNanos();
-            // An empty node only joins the cluster of the plan, so it has nothing to hold back.
+            // An empty node only joins the cluster of the plan, so it has nothing to hold back. A process that could
+            // not ask may have applied the plan, and failed before it opened the copy.
             boolean couldAsk = copy.durableIndex > 0
+                    && !copy.host.hadAtStart(cluster)
                     && !rival.host.hasDiskFault()
                     && !copy.host.hasDiskFault()
                     && rival.logId != 0
@@ -295,7 +297,7 @@ final class RecoveryChecker {
         if (before != null && before.incarnation == incarnation && !before.cluster.equals(cluster)) {
             run.note(() -> before + " is recovered as " + cluster);
             if (overtaken.contains(cluster)) {
-                appliesOvertaken(before);
+                appliesOvertaken(before, cluster);
             }
             requireNoRecoveredRival(before);
             isolated.remove(before);

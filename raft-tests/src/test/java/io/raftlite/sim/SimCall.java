@@ -33,7 +33,7 @@ final class SimCall {
         Response proceed(Request request) throws IOException;
     }
 
-    private final SimConnections connections;
+    private final SimHttp http;
     private final Call call;
     private final OkHttpClient client;
     private final EventListener listener;
@@ -44,8 +44,8 @@ final class SimCall {
     /** The connection whose response is not closed yet; null if there is none. */
     private SimConnection reading;
 
-    SimCall(SimConnections connections, Call call) {
-        this.connections = connections;
+    SimCall(SimHttp http, Call call) {
+        this.http = http;
         this.call = call;
         this.client = ((RealCall) call).getClient();
         this.listener = client.eventListenerFactory().create(call);
@@ -70,9 +70,7 @@ final class SimCall {
     }
 
     Response execute() throws IOException {
-        if (SimJvm.current().host() instanceof ClientHost host) {
-            host.cost().attempts();
-        }
+        ((ProcessHost) SimJvm.current().host()).calls();
         startTimeout();
         try {
             return intercept(client.interceptors(), null, call.request(), this::connect);
@@ -133,7 +131,7 @@ final class SimCall {
         if (call.isCanceled() || SimJvm.current().hasEnded()) {
             throw new IOException("Canceled");
         }
-        SimConnection connection = connections.acquire(this, request);
+        SimConnection connection = http.acquire(this, request);
         try {
             return intercept(
                     client.networkInterceptors(), connection.socket(), request, sent -> exchange(connection, sent));
@@ -209,7 +207,7 @@ final class SimCall {
         public void close() {
             if (!isClosed) {
                 isClosed = true;
-                connection.release();
+                connection.release(client.connectionPool());
                 reading = null;
                 endIfDone();
             }

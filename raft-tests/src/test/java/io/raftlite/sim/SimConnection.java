@@ -3,15 +3,15 @@ package io.raftlite.sim;
 import static io.raftlite.sim.FaultContext.MILLI;
 
 import io.raftlite.NodeId;
-import io.raftlite.protocol.ApiRoute;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import okhttp3.ConnectionPool;
 import okhttp3.Headers;
 import okio.Buffer;
@@ -19,10 +19,16 @@ import okio.Buffer;
 /**
  * A TCP connection to the port of a node, which carries one HTTP exchange after the other, or a batch stream. Bytes keep their order,
  * and wait while their link is cut or their node hangs. So a node may execute a request long after its sender has left.
+ *
+ * <p>A run shows the connection to its checkers, and injects faults, by overriding the steps of an exchange:
+ *
+ * <pre>
+ *   opener   send ── transmit ──────────▶ serve     node
+ *            receive ◀──────── sendBack ── respond
+ * </pre>
  */
-final class SimConnection {
+public class SimConnection {
     private static final long RETRANSMISSION_NANOS = 200 * MILLI;
-    private static final long TIMEOUT_NANOS = 10 * LifecycleSettings.SECOND;
     private static final int SHOWN_BYTES = 240;
 
     /** One direction. */
@@ -38,8 +44,8 @@ final class SimConnection {
             this.to = to;
         }
 
-        private void send(long lateNanos, Runnable arrival) {
-            long delayNanos = lateNanos + run.network().streamDelay(from.id(), to.id(), 0, RETRANSMISSION_NANOS);
+        private void send(long lateNanos, int bytes, Runnable arrival) {
+            long delayNanos = lateNanos + run.network().streamDelay(from.id(), to.id(), bytes, RETRANSMISSION_NANOS);
             packets.add(new Packet(now() + delayNanos, arrival));
             if (packets.size() == 1) {
                 run.eventQueue().in(delayNanos, this::deliver);
@@ -47,6 +53,11 @@ final class SimConnection {
         }
 
         private void deliver() {
+            if (isClosed && !isServed()) {
+                // Nobody is left at either end, and a lost machine may never return.
+                packets.clear();
+                return;
+            }
             if (to.isOff() || run.network().isCut(from.id(), to.id())) {
                 run.eventQueue().in(2 * RETRANSMISSION_NANOS, this::deliver);
                 return;
@@ -59,12 +70,12 @@ final class SimConnection {
         }
     }
 
-    private final ClientRun run;
+    protected final SimJvm opener;
+
+    private final SimRun run;
     private final long number;
-    private final ConnectionPool pool;
     private final NodeId address;
-    private final SimJvm opener = SimJvm.current();
-    private final StoreHost node;
+    private final SimNode node;
 
     /** Null if no process has accepted the connection. */
     private final SimJvm server;
@@ -73,27 +84,23 @@ final class SimConnection {
     private final Pipe in;
     private final Buffer received = new Buffer();
     private final SimClientSocket socket = new SimClientSocket(this);
-    private String request = "";
+
+    /** The pool in which the connection is idle; null while it is in use. */
+    private ConnectionPool pool;
+
+    private SimHttp.Message request;
     private SimExchange exchange;
     private SimHttp.Reply head;
-    private long sentNanos;
     private long idleSinceNanos;
     private boolean isComplete;
-    private boolean isIdle;
     private boolean isBroken;
     private boolean isClosed;
 
-    /** Whether nothing more reaches the opener, as after a firewall has forgotten the connection. */
-    private boolean isDeaf;
-
-    /** Until when a request may follow a lost or late message here, without any fault of the client. */
-    private long stalledUntilNanos;
-
     /** @param address the node, or the balancer before it */
-    SimConnection(ClientRun run, ConnectionPool pool, NodeId address, StoreHost node) {
+    public SimConnection(SimRun run, SimJvm opener, NodeId address, SimNode node) {
         this.run = run;
         this.number = run.count("connections");
-        this.pool = pool;
+        this.opener = opener;
         this.address = address;
         this.node = node;
         this.server = node.isListening() ? node.jvm() : null;
@@ -102,7 +109,7 @@ final class SimConnection {
     }
 
     private long now() {
-        return run.eventQueue().now();
+        return run.now();
     }
 
     NodeId address() {
@@ -114,7 +121,7 @@ final class SimConnection {
     }
 
     boolean isIdleIn(ConnectionPool other) {
-        return isIdle && !isClosed && pool.equals(other);
+        return !isClosed && other.equals(pool);
     }
 
     long idleNanos() {
@@ -127,151 +134,138 @@ final class SimConnection {
 
     /** Returns whether both ends are closed. */
     boolean isOver() {
-        return isClosed && (exchange == null || !exchange.isOpen());
+        return isClosed && (exchange == null || !exchange.isOpen() || !isServed());
+    }
+
+    protected final boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns whether the process that has accepted the connection still runs. */
+    protected final boolean isServed() {
+        return server != null && !server.hasEnded();
     }
 
     SimConnection take() {
-        isIdle = false;
+        pool = null;
         return this;
     }
 
     /** Returns the connection to its pool if the response is complete, and else closes it. */
-    void release() {
+    void release(ConnectionPool owner) {
         if (isComplete && !"close".equals(head.headers().get("Connection"))) {
             received.clear();
-            isIdle = true;
+            pool = owner;
             idleSinceNanos = now();
         } else {
             close();
         }
     }
 
-    void send(SimHttp.Message request) {
+    /** Begins an exchange. */
+    protected void send(SimHttp.Message next) {
+        request = next;
         head = null;
         isComplete = false;
-        this.request = request.method() + " " + request.target() + " "
-                + new String(request.body(), StandardCharsets.ISO_8859_1);
-        sentNanos = now();
-        if (strikesAtProxy(ClientSituation.PROXY_REFUSED)) {
-            respondAsProxy(403);
-            return;
-        }
-        if (opener.host() instanceof ClientHost client && client.sessionFaults().refuses(request)) {
-            in.send(0, () -> receive(SessionFaults.QUOTA_USED_UP, true));
-            return;
-        }
-        Consumer<SimHttp.Reply> judge = run.second().has(node) && !run.second().has(opener.host())
-                ? run.second().judge(this.request)
-                : part -> {};
-        SimExchange next = new SimExchange(request, judge.andThen(reply -> respond(reply, true)))
-                .streaming(judge.andThen(part -> respond(part, false)));
-        exchange = next;
-        send(request.method() + " " + request.target(), request.body(), () -> next.serve(node.handler()));
+        transmit(next);
     }
 
-    private boolean strikesAtProxy(ClientSituation loss) {
-        return address.equals(SimBalancer.ID)
-                && opener.host() instanceof ClientHost client
-                && client.losses().strikesAtProxy(loss, request);
-    }
-
-    private void respondAsProxy(int status) {
-        SimHttp.Reply page =
-                new SimHttp.Reply(status, Headers.of("Connection", "close"), "<html>".getBytes(StandardCharsets.UTF_8));
-        isDeaf = true;
-        in.send(0, () -> receive(page, true));
-    }
-
-    /** Returns whether a node has begun to send the events of a subscription here, and has not ended them. */
-    boolean isSubscribedAt(StoreHost other, String path) {
-        return node.equals(other)
-                && request.startsWith("POST " + path)
-                && request.contains(ApiRoute.SUBSCRIPTIONS.path())
-                && head != null
-                && head.isOk()
-                && !server.hasEnded()
-                && exchange.isOpen();
+    /** Sends a request to the node. A subclass that does not call this loses the request. */
+    protected void transmit(SimHttp.Message next) {
+        SimExchange own = new SimExchange(next, reply -> respond(reply, true), part -> respond(part, false));
+        exchange = own;
+        toServer(next.method() + " " + next.target(), next.body(), () -> serve(next, own));
     }
 
     /** Sends bytes after an upgrade. */
-    void write(byte[] bytes) {
-        run.count(ClientSituation.BATCH_ON_A_STREAM, true);
-        request = new String(bytes, StandardCharsets.ISO_8859_1);
-        send("frames", bytes, () -> exchange.receive(bytes));
+    protected void write(byte[] bytes) {
+        toServer("frames", bytes, () -> exchange.receive(bytes));
     }
 
-    private void send(String what, byte[] body, Runnable serve) {
+    private void toServer(String what, byte[] body, Runnable task) {
         opener.host().note(() -> "#" + number + " -> " + node.id() + " " + what + " " + shown(body));
-        run.count(ClientSituation.REQUEST_FORWARDED, what.contains("/forward/"));
-        long lateNanos = 0;
-        if (opener.host() instanceof ClientHost client) {
-            client.cost().sends();
-            client.callCost().sends(node, request);
-            run.staleReads().sends(client, address, request);
-            client.sends(request);
-            run.progress().contacts(client, node, request);
-            if ((server != null && server.hasEnded()) || now() < stalledUntilNanos) {
-                // A power loss leaves idle connections half open, so the next request on each is lost. So are those
-                // that follow a lost or late message on a stream: until its timeout, a write without a session cannot
-                // tell a loss from a slow node.
-                run.progress().lost(client);
-            }
-            lateNanos = client.losses().lateNanos(ClientSituation.REQUEST_LATE, request);
-            stall(lateNanos);
-        }
-        atServer(lateNanos, serve);
+        atServer(requestDelay(), body.length, task);
     }
 
-    private void stall(long nanos) {
-        stalledUntilNanos = Math.max(stalledUntilNanos, now() + Math.min(nanos, TIMEOUT_NANOS));
+    /** Returns how much later than usual the bytes that are sent now reach the node. */
+    protected long requestDelay() {
+        return 0;
     }
 
-    private void atServer(long lateNanos, Runnable task) {
-        out.send(lateNanos, () -> {
-            if (server == null || server.hasEnded()) {
-                reset();
-            } else {
+    private void atServer(long lateNanos, int bytes, Runnable task) {
+        out.send(lateNanos, bytes, () -> {
+            if (isServed()) {
                 server.enterIn(0, task);
+            } else {
+                reset();
             }
         });
     }
 
-    private void respond(SimHttp.Reply part, boolean isLast) {
-        if (isClosed || server.hasEnded()) {
+    /** Lets the node execute a request, in its process. */
+    protected void serve(SimHttp.Message arrived, SimExchange own) {
+        own.serve(node.handler());
+    }
+
+    /** Takes a part of the response from the node, also if the opener has left. A status of 0 or less ends the connection. */
+    protected void respond(SimHttp.Reply part, boolean isLast) {
+        if (isClosed || !isServed()) {
             return;
         }
-        if (head == null && !isDeaf && in.packets.isEmpty() && strikesAtProxy(ClientSituation.PROXY_HID_THE_RESPONSE)) {
-            respondAsProxy(502);
-        }
-        long lateNanos = 0;
-        boolean breaks = part.status() <= 0;
-        if (opener.host() instanceof ClientHost client && !breaks && !isDeaf) {
-            breaks = client.losses().strikes(ClientSituation.RESPONSE_RESET, request);
-            isDeaf = client.losses().strikes(ClientSituation.RESPONSE_LOST, request);
-            lateNanos = client.losses().lateNanos(ClientSituation.RESPONSE_LATE, request);
-            stall(isDeaf ? TIMEOUT_NANOS : lateNanos);
-        }
-        if (breaks) {
+        if (part.status() <= 0) {
             reset();
-        } else if (!isDeaf) {
-            in.send(lateNanos, () -> receive(part, isLast));
+        } else {
+            sendBack(0, part, isLast);
         }
     }
 
-    private void receive(SimHttp.Reply part, boolean isLast) {
-        if (isBroken || isClosed) {
-            return;
-        }
+    protected final void sendBack(long lateNanos, SimHttp.Reply part, boolean isLast) {
+        in.send(lateNanos, part.body().length, () -> {
+            if (!isBroken && !isClosed) {
+                receive(part, isLast);
+            }
+        });
+    }
+
+    /** Responds with a page of an HTTP proxy, which then closes the connection. */
+    protected void respondAsProxy(int status) {
+        byte[] page = "<html>".getBytes(StandardCharsets.UTF_8);
+        sendBack(0, new SimHttp.Reply(status, Headers.of("Connection", "close"), page), true);
+    }
+
+    /** Gives a part of the response to the opener. */
+    protected void receive(SimHttp.Reply part, boolean isLast) {
         opener.host().note(() -> "#" + number + " <- " + node.id() + " " + part.status() + " " + shown(part.body()));
-        if (opener.host() instanceof ClientHost client) {
-            client.receives(new String(part.body(), StandardCharsets.ISO_8859_1));
-        }
-        if (head == null && part.isOk()) {
-            run.holders().acknowledged(request, sentNanos);
-        }
         head = head == null ? part : head;
         received.write(part.body());
         isComplete = isLast;
+    }
+
+    /** Returns whether the opener has the head of the response. */
+    protected final boolean hasHead() {
+        return head != null;
+    }
+
+    /** Returns whether a part of the response has reached the opener, or is in flight. */
+    protected final boolean hasResponded() {
+        return hasHead() || !in.packets.isEmpty();
+    }
+
+    /** Returns the whole response to an opener that reads nothing itself; empty while it is incomplete. */
+    Optional<SimHttp.Reply> response() {
+        return isComplete
+                ? Optional.of(new SimHttp.Reply(
+                        head.status(), head.headers(), received.snapshot().toByteArray()))
+                : Optional.of(SimHttp.Reply.RESET).filter(reset -> isBroken);
+    }
+
+    boolean isStreaming(SimNode other, Predicate<SimHttp.Message> matches) {
+        return node.equals(other)
+                && hasHead()
+                && head.isOk()
+                && isServed()
+                && exchange.isOpen()
+                && matches.test(request);
     }
 
     private static String shown(byte[] bytes) {
@@ -279,9 +273,9 @@ final class SimConnection {
                 .replaceAll("[^ -~]+", ".");
     }
 
-    private void reset() {
-        if (!isDeaf && !isClosed) {
-            in.send(0, () -> {
+    protected void reset() {
+        if (!isClosed) {
+            in.send(0, 0, () -> {
                 opener.host().note(() -> "#" + number + " is reset");
                 isBroken = true;
             });
@@ -317,7 +311,7 @@ final class SimConnection {
     void close() {
         if (!isClosed && exchange != null && exchange.isOpen()) {
             opener.host().note(() -> "#" + number + " is closed");
-            atServer(0, exchange::close);
+            atServer(0, 0, exchange::close);
         }
         isClosed = true;
     }

@@ -1,36 +1,46 @@
 package io.raftlite.sim;
 
+import static io.raftlite.sim.SimRun.MILLI;
+import static io.raftlite.sim.SimRun.SECOND;
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftlite.NodeId;
 import io.raftlite.http.SimulatedLinks.End;
-import io.raftlite.http.SnapshotHandler;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import okhttp3.Call;
+import okhttp3.ConnectionPool;
+import okhttp3.Dispatcher;
 import okhttp3.Headers;
 import okhttp3.HttpUrl;
-import okhttp3.Interceptor;
-import okhttp3.OkHttpClient;
-import okhttp3.Protocol;
 import okhttp3.Request;
-import okhttp3.Response;
-import okhttp3.ResponseBody;
-import okhttp3.internal.connection.RealCall;
 import okio.Buffer;
 
-/** Carries HTTP requests of nodes and operators over the simulated network, each on a connection of its own. */
+/** The HTTP calls and connections of a {@link SimRun}, with a simple model of OkHttp's pool. */
 final class SimHttp {
     /** @param target the path and the query */
     @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
-    record Message(String method, String target, Headers headers, byte[] body) {}
+    record Message(String method, String target, Headers headers, byte[] body) {
+        String path() {
+            return target.split("\\?", 2)[0];
+        }
+
+        Optional<String> parameter(String name) {
+            return Optional.ofNullable(
+                    HttpUrl.get("http://any.invalid" + target).queryParameter(name));
+        }
+
+        String text() {
+            return new String(body, StandardCharsets.UTF_8);
+        }
+    }
 
     /** A response, or with a status of 0 or less the reason why there is none. */
     @SuppressWarnings("ArrayRecordComponent") // Only the constants are compared, which share their array.
@@ -63,124 +73,112 @@ final class SimHttp {
         }
     }
 
-    private static final long RETRANSMISSION_NANOS = 200 * FaultContext.MILLI;
+    private static final long MAX_IDLE_NANOS = 60 * SECOND;
 
-    /** The timeout of a call that has none of its own, because its caller cancels it. */
-    private static final long MAX_MILLIS = 600_000;
+    /** OkHttp checks a connection before a write only after this idle time. */
+    private static final long CHECKED_IDLE_NANOS = 10 * SECOND;
 
-    private record Open(SimJvm server, SimExchange exchange) {}
+    private final SimRun run;
+    private final List<SimCall> calls = new ArrayList<>();
 
-    private final LifecycleRun world;
-    private final List<Open> open = new ArrayList<>();
+    /** The oldest first, as OkHttp takes them. */
+    private final List<SimConnection> connections = new ArrayList<>();
 
-    SimHttp(LifecycleRun world) {
-        this.world = world;
+    SimHttp(SimRun run) {
+        this.run = run;
     }
 
-    /**
-     * Sends a request. It waits in the socket of a paused node, which executes it later even if the sender has given up.
-     *
-     * @param executing is called when the node begins to handle it
-     * @param receiver is never called if the request or the response is lost
-     */
-    void send(NodeId from, NodeId to, Message request, Runnable executing, Consumer<Reply> receiver) {
-        Optional<End> failure = world.sockets().failure(from, to);
+    /** Sends a request of a script on a connection of its own, as {@code curl} does, and blocks until it has its response. */
+    Reply send(SimJvm opener, NodeId to, Message request, long timeoutNanos) {
+        Optional<End> failure = run.sockets().failure(opener.host().id(), to);
         if (failure.isPresent()) {
-            if (failure.get() == End.REFUSED) {
-                respond(to, from, Reply.REFUSED, receiver);
-            }
-            return;
+            boolean isRefused = failure.get() == End.REFUSED;
+            run.threads().sleep(isRefused ? MILLI : timeoutNanos);
+            return isRefused ? Reply.REFUSED : Reply.TIMEOUT;
         }
-        LifecycleHost host = world.host(to);
-        SimJvm server = host.jvm();
-        SimExchange exchange = new SimExchange(request, reply -> {
-            if (!host.isOff()) {
-                respond(to, from, server.hasEnded() ? Reply.RESET : reply, receiver);
+        SimConnection connection = open(opener, to, (SimNode) run.host(to));
+        connection.send(request);
+        run.threads().await(() -> connection.response().isPresent(), timeoutNanos);
+        connection.close();
+        return connection.response().orElse(Reply.TIMEOUT);
+    }
+
+    SimCall begin(Call call) {
+        calls.removeIf(SimCall::hasEnded);
+        SimCall begun = new SimCall(this, call);
+        calls.add(begun);
+        return begun;
+    }
+
+    void cancelAll(Dispatcher dispatcher) {
+        List.copyOf(calls).forEach(call -> call.cancelIfOf(dispatcher));
+    }
+
+    void evictAll(ConnectionPool pool) {
+        connections.stream().filter(one -> one.isIdleIn(pool)).forEach(SimConnection::close);
+    }
+
+    /** Returns a connection from the pool, or opens one; blocks. */
+    SimConnection acquire(SimCall call, Request request) throws IOException {
+        NodeId address = SimSockets.node(request.url().host());
+        for (SimConnection idle : connections) {
+            if (idle.isIdleIn(call.client().connectionPool()) && idle.address().equals(address)) {
+                if (isUsable(idle, request)) {
+                    return idle.take();
+                }
+                idle.close();
             }
-        });
-        open.removeIf(old -> !old.exchange.isOpen());
-        open.add(new Open(server, exchange));
-        server.enterIn(3 * world.network().streamDelay(from, to, request.body.length, RETRANSMISSION_NANOS), () -> {
-            executing.run();
-            exchange.serve(host.handler());
-        });
+        }
+        return open(SimJvm.current(), address, connect(call, request, address));
     }
 
-    private void respond(NodeId from, NodeId to, Reply reply, Consumer<Reply> receiver) {
-        world.eventQueue().in(world.network().streamDelay(from, to, reply.body.length, RETRANSMISSION_NANOS), () -> {
-            if (!world.network().isCut(from, to)) {
-                receiver.accept(reply);
-            }
-        });
+    private SimConnection open(SimJvm opener, NodeId address, SimNode node) {
+        connections.removeIf(SimConnection::isOver);
+        SimConnection opened = run.connect(opener, address, node);
+        connections.add(opened);
+        return opened;
     }
 
-    /** Resets the connections to a process that has ended. */
-    void ended(SimJvm server) {
-        open.stream().filter(one -> one.server == server).toList().forEach(one -> one.exchange.close());
+    /** The pools of nodes keep no connection for long, so they seldom have a broken one. */
+    private static boolean isUsable(SimConnection idle, Request request) {
+        boolean isChecked = SimJvm.current().host() instanceof SimNode
+                || (idle.idleNanos() >= CHECKED_IDLE_NANOS && !request.method().equals("GET"));
+        return idle.idleNanos() < MAX_IDLE_NANOS && !(isChecked && idle.isBroken());
     }
 
-    /** Executes a call of a node's HTTP client; blocks. */
-    Response execute(LifecycleHost sender, Call call) throws IOException {
-        return intercept(sender, call, ((RealCall) call).getClient().interceptors());
-    }
-
-    /** Runs the application interceptors, which may refuse a request. Without TLS, none changes it. */
-    private Response intercept(LifecycleHost sender, Call call, List<Interceptor> left) throws IOException {
-        return left.isEmpty()
-                ? connect(sender, call)
-                : left.get(0).intercept(chain(call, () -> intercept(sender, call, left.subList(1, left.size()))));
-    }
-
-    private static Interceptor.Chain chain(Call call, Callable<Response> proceed) {
-        return (Interceptor.Chain) Proxy.newProxyInstance(
-                SimHttp.class.getClassLoader(),
-                new Class<?>[] {Interceptor.Chain.class},
-                (proxy, method, arguments) -> method.getName().equals("request") ? call.request() : proceed.call());
-    }
-
-    private Response connect(LifecycleHost sender, Call call) throws IOException {
-        Request request = call.request();
-        OkHttpClient client = ((RealCall) call).getClient();
-        NodeId to = SimSockets.node(request.url().host());
+    /** Returns the node at the other end. The kernel of a node that hangs accepts connections. */
+    private SimNode connect(SimCall call, Request request, NodeId address) throws IOException {
         SimJvm jvm = SimJvm.current();
-        if (jvm.hasEnded() || call.isCanceled()) {
-            throw new IOException("canceled");
+        ProcessHost opener = (ProcessHost) jvm.host();
+        opener.connects();
+        Optional<SimNode> chosen = run.balance(opener.id(), address, request);
+        if (chosen.isPresent()) {
+            return chosen.get();
         }
-        if (client.networkInterceptors().size() < 2
-                || world.sockets().failure(sender.id(), to).isPresent()) {
-            return exchange(sender, to, call, client);
+        SimNode node = (SimNode) run.host(run.resolve(opener, address));
+        Optional<End> failure = run.sockets().failure(opener.id(), node.id());
+        if (failure.isEmpty()) {
+            return node;
         }
-        // The first interceptor only sets an option of the socket. The second one learns that the request is being
-        // sent.
-        return client.networkInterceptors().get(1).intercept(chain(call, () -> exchange(sender, to, call, client)));
+        String path = request.url().encodedPath();
+        opener.cannotReach(node, path);
+        opener.note(() -> "cannot connect to " + address + " for " + path);
+        if (failure.get() == End.REFUSED) {
+            jvm.sleep(MILLI);
+            throw new ConnectException("Connection refused");
+        }
+        jvm.await(call::isCanceled, call.client().connectTimeoutMillis() * MILLI);
+        throw call.isCanceled() ? new IOException("Canceled") : new SocketTimeoutException("Connect timed out");
     }
 
-    private Response exchange(LifecycleHost sender, NodeId to, Call call, OkHttpClient client) throws IOException {
-        Request request = call.request();
-        CompletableFuture<Reply> result = new CompletableFuture<>();
-        long millis = world.sockets().failure(sender.id(), to).isPresent()
-                ? client.connectTimeoutMillis()
-                : client.callTimeoutMillis() > 0 ? client.callTimeoutMillis() : client.readTimeoutMillis();
-        send(sender.id(), to, message(request), () -> {}, result::complete);
-        SimJvm.current()
-                .await(
-                        () -> result.isDone() || call.isCanceled(),
-                        (millis > 0 ? millis : MAX_MILLIS) * FaultContext.MILLI);
-        Reply reply = result.getNow(Reply.TIMEOUT);
-        if (reply.status <= 0) {
-            throw new IOException(reply.text());
-        }
-        world.count(
-                LifecycleSituation.SNAPSHOT_DOWNLOADED,
-                reply.isOk() && request.url().encodedPath().contains(SnapshotHandler.PATH_PREFIX));
-        return new Response.Builder()
-                .request(request)
-                .protocol(Protocol.HTTP_1_1)
-                .code(reply.status)
-                .message("")
-                .headers(reply.headers)
-                .body(ResponseBody.create(reply.body, null))
-                .build();
+    /** Returns whether a node sends an endless response, such as the events of a subscription, to a request that matches. */
+    boolean isStreaming(SimNode node, Predicate<Message> request) {
+        return connections.stream().anyMatch(connection -> connection.isStreaming(node, request));
+    }
+
+    /** Ends the connections of a process. Its kernel resets them, unless the machine has lost its power. */
+    void ended(SimJvm process) {
+        List.copyOf(connections).forEach(connection -> connection.ended(process));
     }
 
     static Message message(Request request) throws IOException {

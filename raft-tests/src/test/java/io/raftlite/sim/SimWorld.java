@@ -29,5 +29,6 @@ interface SimWorld {
     /** Returns whether faults may still happen. */
     boolean hasFaults();
 
-    void count(EngineSituation situation, boolean isReached);
+    /** Counts a situation of the sockets; only the simulation of the engine must reach those. */
+    default void count(EngineSituation situation, boolean isReached) {}
 }

@@ -36,7 +36,7 @@ final class SplitChecker {
     private static final long FIRST_NUMBER = 1_000_000;
 
     /** How long a quiescent leader may need to call an absent member again, and to act on the response. */
-    static final long QUIESCENT_NANOS = 60 * LifecycleSettings.SECOND + LEARNING_NANOS;
+    static final long QUIESCENT_NANOS = 60 * SimRun.SECOND + LEARNING_NANOS;
 
     private final LifecycleRun run;
 

@@ -1,6 +1,6 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.LifecycleSettings.SECOND;
+import static io.raftlite.sim.SimRun.SECOND;
 
 import io.raftlite.sim.LifecycleNemesis.Fault;
 import java.util.List;
@@ -62,6 +62,8 @@ final class SplitNemesis {
     /** Repeats a step until it succeeds, which it must do without faults; blocks. */
     void repeat(String violation, BooleanSupplier step) {
         long startNanos = run.eventQueue().now();
+        // A step may repeat steps of its own, which must not end its pause.
+        boolean wasPaused = isPaused;
         while (!step.getAsBoolean()) {
             long nanos = run.eventQueue().now() - startNanos;
             SafetyChecker.require(nanos < TIMEOUT_NANOS, violation);
@@ -73,6 +75,6 @@ final class SplitNemesis {
             }
             run.threads().sleep(SECOND);
         }
-        isPaused = false;
+        isPaused = wasPaused;
     }
 }

@@ -1,48 +1,43 @@
 package io.raftlite.sim;
 
 import io.raftlite.NodeId;
-import io.raftlite.RaftException;
-import io.raftlite.http.Links;
-import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.NodeInternals;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.port.ConnectionLimit;
-import io.raftlite.node.port.SimulatedLimits;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.node.store.KeyValueNode;
-import io.undertow.server.HttpHandler;
 import java.net.URI;
 import java.time.Duration;
-import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** A machine with a whole node of the key-value store, started through the public API. */
-final class StoreHost extends ProcessHost implements SimNode {
+final class StoreHost extends SimNode {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(750);
 
-    /** A process that has ended may still unwind its stacks. */
-    private final IdentityHashMap<SimJvm, ConnectionLimit> limits = new IdentityHashMap<>();
-
+    private final ClientRun run;
     private final NodeId member;
 
-    private SimulatedLinks links;
-    private HttpHandler handler;
     private RaftNode firstGroup;
     private Runnable closer;
-    private long stalledUntilNanos;
 
     /** @param member the id of its node, which differs from that of the machine in a {@link SecondCluster} */
     StoreHost(NodeId id, NodeId member, ClientRun run) {
-        super(id, run);
+        super(id, run, run.randomOf(id));
+        this.run = run;
         this.member = member;
     }
 
-    @Override
-    void runProgram() {
+    /** Starts a process, unless one runs. */
+    void start() {
+        if (jvm() == null) {
+            launch().enterIn(0, this::runProgram);
+        }
+    }
+
+    private void runProgram() {
         try {
             if (run.plan().hasGroups()) {
                 startGroups();
@@ -95,15 +90,10 @@ final class StoreHost extends ProcessHost implements SimNode {
     }
 
     @Override
-    void end(boolean losesPower) {
-        handler = null;
+    public void end(boolean losesPower) {
         firstGroup = null;
         closer = null;
         super.end(losesPower);
-    }
-
-    void stallDisk(long nanos) {
-        stalledUntilNanos = run.now() + nanos;
     }
 
     /** Returns whether it leads the first group. */
@@ -111,57 +101,8 @@ final class StoreHost extends ProcessHost implements SimNode {
         return firstGroup != null && NodeInternals.status(firstGroup).isLeader();
     }
 
-    HttpHandler handler() {
-        return handler;
-    }
-
-    ConnectionLimit connectionLimit() {
-        SimJvm own = SimJvm.current();
-        if (!limits.containsKey(own)) {
-            limits.put(own, SimulatedLimits.create());
-        }
-        return limits.get(own);
-    }
-
     @Override
-    public void listen(HttpHandler port) {
-        if (!SimJvm.current().hasEnded()) {
-            handler = port;
-        }
-    }
-
-    @Override
-    public Links createLinks(String name, Duration electionTimeout) {
-        SimJvm own = SimJvm.current();
-        SimulatedLinks created =
-                new SimulatedLinks(name, electionTimeout, run.sockets().of(this, own));
-        links = own.hasEnded() ? links : created;
-        return created.links();
-    }
-
-    @Override
-    public MemoryVolume.Sizes sizes() {
+    protected MemoryVolume.Sizes sizes() {
         return new MemoryVolume.Sizes(20_000, 20_000, 1_000_000, Duration.ofSeconds(10));
-    }
-
-    /** A backup fails if its leader is lost. */
-    @Override
-    public boolean explains(String line, Throwable cause) {
-        return cause instanceof RaftException && line.startsWith("cannot send a response");
-    }
-
-    @Override
-    public boolean isDiskStalled() {
-        return run.now() < stalledUntilNanos;
-    }
-
-    @Override
-    public boolean isListening() {
-        return handler != null;
-    }
-
-    @Override
-    public SimulatedLinks links() {
-        return links;
     }
 }

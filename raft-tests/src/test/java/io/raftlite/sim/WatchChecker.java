@@ -82,7 +82,7 @@ final class WatchChecker implements Consumer<KeyChange> {
         lastIndex = Math.max(lastIndex, event.index());
         if (program.random.happens(0.02)) {
             isRunning = true;
-            SimJvm.current().sleep(program.random.between(0, LifecycleSettings.SECOND / 4));
+            SimJvm.current().sleep(program.random.between(0, SimRun.SECOND / 4));
             isRunning = false;
         }
     }
