@@ -57,6 +57,45 @@ final class ClientMutants {
                         "state.isOpen()",
                         HELD),
                 fault(
+                        "a lease ends as late as in the cluster",
+                        "client/LeaseState.java",
+                        " - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());",
+                        ";",
+                        HELD),
+                fault(
+                        "a lease is alive until the cluster refuses a renewal",
+                        "client/LeaseState.java",
+                        "boolean isPast = nowNanos - endNanos >= 0;",
+                        "boolean isPast = !isOpen && nowNanos - endNanos >= 0;",
+                        HELD),
+                fault(
+                        "a late renewal brings a lost lease back",
+                        "client/LeaseState.java",
+                        "wasSeenOver |= isOpen && isPast;",
+                        "",
+                        HELD),
+                fault(
+                        "a renewal is acknowledged before it is committed",
+                        "node/store/RenewalCollector.java",
+                        "var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
+                        "batch.result.complete(new Applied(new io.raftlite.node.kv.Reply("
+                                + "io.raftlite.node.kv.Reply.Outcome.OK, \"\", 0).encode(), 0, 0));"
+                                + " var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
+                        HELD),
+                fault(
+                        "leases expire by the clock of a node, not by the time in the log",
+                        "node/kv/KeyValueMachine.java",
+                        "nowMillis = timeMillis;",
+                        "timeMillis = System.nanoTime() / 1_000_000; nowMillis = timeMillis;",
+                        HELD),
+                fault(
+                        "the tokens of a lock are counted in the memory of a process",
+                        "client/recipes/Lock.java",
+                        "return new Lock(call, lease, place, token);",
+                        "return new Lock(call, lease, place, (Integer) System.getProperties()"
+                                + ".merge(call.name, 1, (last, one) -> (Integer) last + 1));",
+                        TOKENS),
+                fault(
                         "a renewal joins an entry that was submitted already",
                         "node/store/RenewalCollector.java",
                         "open = batch.equals(open) ? null : open;",

@@ -2,7 +2,7 @@ package io.raftlite.mutants;
 
 import java.util.List;
 
-/** Faults in the tree of the key-value store. */
+/** Faults in the tree and the history of the key-value store. */
 final class StoreMutants {
     private StoreMutants() {}
 
@@ -19,7 +19,15 @@ final class StoreMutants {
                 inTree(
                         "an insertion changes a shared leaf",
                         "TreeNode child = unsharedChild(parent, slot);",
-                        "TreeNode child = parent.child(slot);"));
+                        "TreeNode child = parent.child(slot);"),
+                new Mutant(
+                        "the history skips what it has forgotten",
+                        "node/store/ChangeHistory.java",
+                        "if (page.after > index) {",
+                        "if (false) {",
+                        "a watch gets each change, or learns of its gap",
+                        Mutant.Finder.STORE,
+                        ""));
     }
 
     private static Mutant inTree(String name, String old, String replacement) {

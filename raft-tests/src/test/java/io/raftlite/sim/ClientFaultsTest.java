@@ -92,6 +92,7 @@ class ClientFaultsTest {
         assertThat(totals)
                 .containsKeys(
                         ClientSituation.LEASE_EXPIRED_UNDER_A_HOLDER.name(),
+                        ClientSituation.HOLDER_MISTAKEN_BY_A_CLOCK.name(),
                         ClientSituation.UNKNOWN_WRITE_APPLIED.name(),
                         ClientSituation.WATCH_MERGED_CHANGES.name());
     }

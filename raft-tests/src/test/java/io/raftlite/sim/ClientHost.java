@@ -69,6 +69,7 @@ final class ClientHost extends ProcessHost {
     public void pause(long nanos) {
         pauses++;
         super.pause(nanos);
+        run.holders().paused(this);
     }
 
     /** Returns how often the process was paused. */
@@ -76,11 +77,12 @@ final class ClientHost extends ProcessHost {
         return pauses;
     }
 
-    /** Sometimes interrupts all threads while a watch begins, which takes only a moment. */
+    /** Aims faults at requests that take only a moment, such as the one that begins a watch. */
     void sends(String request) {
         if (run.hasFaults() && request.contains(ApiRoute.SUBSCRIPTIONS.path()) && random.happens(0.05)) {
             program.interruptAllThreads();
         }
+        losses.mayPauseAt(request);
     }
 
     /** Notes what the cluster says to this client. */

@@ -16,6 +16,7 @@ final class ClientLosses {
     private static final long STREAK_NANOS = 25 * SECOND;
     private static final double AIMED = 0.2;
     private static final double STREAK = 0.15;
+    private static final double PAUSE = 0.01;
 
     private final ClientHost host;
     private final ClientRun run;
@@ -26,6 +27,7 @@ final class ClientLosses {
     private final String target;
 
     private final Lots streaks;
+    private final Lots pauses;
     private long streakEndNanos;
     private long nextNanos;
 
@@ -33,6 +35,7 @@ final class ClientLosses {
         this.host = host;
         this.run = host.run;
         this.streaks = new Lots(run.plan().seed(), "streaks of " + host.id());
+        this.pauses = new Lots(run.plan().seed(), "pauses of " + host.id());
         this.isMild = run.plan().isMild();
         this.probability = host.random.oneOf(List.of(0.0, 0.003, isMild ? 0.003 : 0.04));
         this.target = host.random.oneOf(List.of(
@@ -64,6 +67,20 @@ final class ClientLosses {
         run.count(loss, true);
         run.progress().lost(host);
         return true;
+    }
+
+    /**
+     * Sometimes pauses the client while a renewal is in flight, outside of mild runs. A lease with the default TTL expires meanwhile, but
+     * the response that waits in the socket would still extend it.
+     */
+    void mayPauseAt(String request) {
+        if (!isMild && run.hasFaults() && request.contains(ApiRoute.RENEW_LEASES.path()) && pauses.happens(PAUSE)) {
+            long nanos = pauses.between(9 * SECOND, 14 * SECOND);
+            host.note(() -> "is paused during a renewal");
+            run.count(ClientSituation.PAUSED_DURING_A_RENEWAL, true);
+            run.progress().excuse(host, nanos);
+            host.pause(nanos);
+        }
     }
 
     /** Returns whether the balancer acts as an HTTP proxy with an error of its own. That happens only in runs that are not mild. */

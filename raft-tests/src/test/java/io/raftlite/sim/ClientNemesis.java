@@ -48,11 +48,14 @@ final class ClientNemesis {
 
     /** Blocks until the last strike has ended. */
     void execute() {
+        ClockFaults clocks = new ClockFaults(run);
+        clocks.start();
         disturbPrograms();
         for (ClientPlan.Strike strike : run.plan().strikes()) {
             strike(strike);
             run.threads().sleep(strike.pauseNanos());
         }
+        clocks.end();
     }
 
     private void disturbPrograms() {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param share the probability with which a client has each activity
  * @param activities a regular expression for the activities that may be chosen, such as {@code keep}
  * @param floods whether clients also write more than their sessions carry, and meet {@link SessionFaults}
+ * @param hasSteadyClocks whether all clocks keep within the manual's limit, instead of meeting {@link ClockFaults}
  */
 public record ClientPlan(
         long seed,
@@ -28,7 +29,8 @@ public record ClientPlan(
         double share,
         String activities,
         List<Strike> strikes,
-        boolean floods) {
+        boolean floods,
+        boolean hasSteadyClocks) {
 
     /** How clients reach the nodes. */
     enum Access {
@@ -74,6 +76,9 @@ public record ClientPlan(
     /** After a seed, it selects a run with a {@link SecondCluster}. */
     private static final String SECOND_CLUSTER = "+second";
 
+    /** After a seed, it selects a run with {@link ClockFaults}. */
+    private static final String CLOCKS = "+clocks";
+
     /** Returns the plans of a search. Of five seeds, some have a further run; five is odd, so that half of those are mild. */
     public static List<String> ofSeeds(long first, long count) {
         return LongStream.range(first, first + count)
@@ -81,6 +86,7 @@ public record ClientPlan(
                 .flatMap(seed -> switch (Math.floorMod(seed, 5)) {
                     case 0 -> Stream.of(seed.toString(), seed + FLOOD);
                     case 2 -> Stream.of(seed.toString(), seed + SECOND_CLUSTER);
+                    case 4 -> Stream.of(seed.toString(), seed + CLOCKS);
                     default -> Stream.of(seed.toString());
                 })
                 .toList();
@@ -93,10 +99,11 @@ public record ClientPlan(
     static ClientPlan parse(String plan) {
         String[] parts = plan.split(",", -1);
         boolean floods = parts[0].contains(FLOOD);
-        long seed = Long.parseLong(parts[0].replace(FLOOD, "").replace(SECOND_CLUSTER, ""));
+        long seed = Long.parseLong(
+                parts[0].replace(FLOOD, "").replace(SECOND_CLUSTER, "").replace(CLOCKS, ""));
         String activities = parts.length == 2 || parts.length == 5 ? parts[parts.length - 1] : ".*";
         return parts.length <= 2
-                ? of(seed, activities, floods, parts[0].contains(SECOND_CLUSTER))
+                ? of(seed, activities, parts[0])
                 : scripted(
                         seed,
                         Access.valueOf(parts[1]),
@@ -106,10 +113,12 @@ public record ClientPlan(
                         floods);
     }
 
-    /** Even seeds are mild. */
-    private static ClientPlan of(long seed, String activities, boolean floods, boolean hasSecondCluster) {
+    /** Even seeds are mild, if their clocks are steady. */
+    private static ClientPlan of(long seed, String activities, String variant) {
+        boolean hasSecondCluster = variant.contains(SECOND_CLUSTER);
+        boolean hasSteadyClocks = !variant.contains(CLOCKS);
         Lots random = new Lots(seed, "plan");
-        boolean isMild = seed % 2 == 0;
+        boolean isMild = seed % 2 == 0 && hasSteadyClocks;
         List<Strike> strikes = Stream.generate(() -> strike(random, isMild))
                 .limit(isMild ? 2 : 4)
                 .toList();
@@ -128,7 +137,8 @@ public record ClientPlan(
                 random.oneOf(List.of(0.3, 0.6, 0.9)),
                 activities,
                 strikes,
-                floods);
+                variant.contains(FLOOD),
+                hasSteadyClocks);
     }
 
     private static Strike strike(Lots random, boolean isMild) {
@@ -158,6 +168,7 @@ public record ClientPlan(
                 1,
                 activities,
                 List.of(new Strike(fault, hitsLeader, 18 * SECOND, 0)),
-                floods);
+                floods,
+                true);
     }
 }

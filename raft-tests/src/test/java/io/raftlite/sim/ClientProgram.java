@@ -161,7 +161,7 @@ final class ClientProgram {
         long pauses = host.pauses();
         host.callCost().calls();
         CompletableFuture<T> result = call.get();
-        jvm.await(result::isDone, client.timeout().toNanos() + GRACE_NANOS);
+        jvm.await(result::isDone, client.timeout().toNanos() + GRACE_NANOS + ClockFaults.timerSlackNanos(run));
         require(
                 ClientRule.PROGRESS,
                 result.isDone() || host.pauses() != pauses,

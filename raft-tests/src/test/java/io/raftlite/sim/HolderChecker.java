@@ -44,9 +44,11 @@ final class HolderChecker {
         boolean ask() {
             boolean wasRight = isTrue.getAsBoolean();
             boolean isBelieved = believes.getAsBoolean();
+            boolean isMistaken = isBelieved && !wasRight && !isTrue.getAsBoolean();
+            run.count(ClientSituation.HOLDER_MISTAKEN_BY_A_CLOCK, isMistaken);
             program.require(
                     ClientRule.LOCKS,
-                    !isBelieved || wasRight || isTrue.getAsBoolean(),
+                    !isMistaken || !run.plan().hasSteadyClocks(),
                     () -> "a program believes that it holds what it does not: " + what);
             return isBelieved;
         }
@@ -91,6 +93,13 @@ final class HolderChecker {
             }
             claim.wasTrue = isTrue;
         }
+    }
+
+    /** Asks the holders of a process as soon as its pause is over, before its timers have noticed what has expired. */
+    void paused(ClientHost host) {
+        claims.stream()
+                .filter(claim -> claim.program.host.equals(host))
+                .forEach(claim -> claim.program.enter(claim::ask));
     }
 
     /** Records that a node puts the renewals of some leases into an entry. */

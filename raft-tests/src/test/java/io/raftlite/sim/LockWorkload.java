@@ -57,7 +57,7 @@ final class LockWorkload {
     }
 
     private Duration anyTtl() {
-        return random.happens(0.6) ? DEFAULT_TTL : Duration.ofSeconds(random.between(2, 6));
+        return random.happens(0.6) ? DEFAULT_TTL : Duration.ofSeconds(random.between(1, 6));
     }
 
     /** Calls a recipe, which must return in time, and in calm times fail only because of other holders. */
@@ -77,7 +77,9 @@ final class LockWorkload {
                     () -> "a lock cannot be acquired although the cluster works: " + failure.getMessage());
             throw failure;
         } finally {
-            long limitNanos = (wait.isZero() ? 10 * SECOND : wait.toNanos()) + ACQUIRE_GRACE_NANOS;
+            long limitNanos = (wait.isZero() ? 10 * SECOND : wait.toNanos())
+                    + ACQUIRE_GRACE_NANOS
+                    + ClockFaults.timerSlackNanos(run);
             program.require(
                     ClientRule.PROGRESS,
                     SimJvm.nanoTime() - begunOwnNanos <= limitNanos || program.host.pauses() != pauses,
@@ -87,8 +89,16 @@ final class LockWorkload {
 
     /** Begins to judge a holder, and returns the step that ends that before the release. */
     private Runnable observe(Held held) {
-        HolderChecker.Claim claim = run.holders().claim(program, held.what, held.isHeld, held.isTrue);
         AtomicBoolean isNotified = new AtomicBoolean();
+        AtomicBoolean wasDenied = new AtomicBoolean();
+        BooleanSupplier believes = () -> {
+            boolean wasLost = wasDenied.get() || isNotified.get();
+            boolean isHeld = held.isHeld.getAsBoolean();
+            program.require(ClientRule.LOCKS, !(isHeld && wasLost), () -> "a lost lease comes back: " + held.what);
+            wasDenied.compareAndSet(false, !isHeld);
+            return isHeld;
+        };
+        HolderChecker.Claim claim = run.holders().claim(program, held.what, believes, held.isTrue);
         held.onLost.accept(() -> {
             isNotified.set(true);
             program.require(
@@ -98,18 +108,16 @@ final class LockWorkload {
                             || !run.progress().mustKeepLeases(program.host),
                     () -> "a lease is lost although a majority works: " + held.what);
         });
-        boolean wasHeld = claim.ask();
+        var unused = claim.ask();
         return () -> {
             boolean isHeld = claim.ask();
             run.count(ClientSituation.LEASE_EXPIRED_UNDER_A_HOLDER, !held.isTrue.getAsBoolean());
-            program.require(
-                    ClientRule.LOCKS,
-                    !isHeld || (wasHeld && !isNotified.get()),
-                    () -> "a lost lease comes back: " + held.what);
             long pauses = program.host.pauses();
             program.require(
                     ClientRule.LOCKS,
-                    isHeld || program.eventually(isNotified::get, 2 * SECOND) || program.host.pauses() != pauses,
+                    isHeld
+                            || program.eventually(isNotified::get, 2 * SECOND + ClockFaults.timerSlackNanos(run))
+                            || program.host.pauses() != pauses,
                     () -> "a holder is not notified of its loss: " + held.what);
             claim.drop();
         };

@@ -7,13 +7,11 @@ import io.raftlite.node.store.SimulatedStore.Change;
 import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * What each command of one cluster has changed, by the {@link StoreModel}. The checker's own replica applies a command as soon as
@@ -80,18 +78,15 @@ final class StoreChangeLog implements SimulatedStore.Listener {
         return last == null ? StoreModel.EMPTY : last.getValue().predicted.after();
     }
 
-    /** Returns the changes after one index and up to another. */
-    List<Change> changes(long after, long last, Predicate<String> wanted) {
-        List<Change> found = new ArrayList<>();
-        for (CommandEffect effect : effects.subMap(after, false, last, true).values()) {
-            effect.changes.stream().filter(change -> wanted.test(change.key())).forEach(found::add);
-        }
-        return found;
-    }
-
-    /** Returns the index of the last command, 0 without one. */
-    long lastIndex() {
-        return effects.isEmpty() ? 0 : effects.lastKey();
+    @Override
+    public void remembered(long after, long last, List<Change> changes) {
+        List<Change> all = effects.subMap(after, false, last, true).values().stream()
+                .flatMap(effect -> effect.changes.stream())
+                .toList();
+        SafetyChecker.require(
+                changes.equals(all),
+                () -> "a history has each change once and in order: after " + after + " and up to " + last + " it has "
+                        + changes + ", and not " + all);
     }
 
     /** Returns how many keys have expired, by their lease or their own TTL. */

@@ -64,13 +64,12 @@ final class StoreHost extends SimNode {
     private NodeConfig config() {
         Map<String, URI> members = new TreeMap<>();
         run.nodes().forEach(node -> members.put(node.id().value(), SimSockets.address(node.id())));
-        return NodeConfig.builder("raft", member.value(), members)
+        NodeConfig.Builder builder = NodeConfig.builder("raft", member.value(), members)
                 .data(MemoryVolume.DATA)
                 .electionTimeout(ELECTION_TIMEOUT)
                 .heartbeat(ELECTION_TIMEOUT.dividedBy(3))
-                .snapshotBytes(run.plan().snapshotBytes())
-                .leaseReads()
-                .build();
+                .snapshotBytes(run.plan().snapshotBytes());
+        return (run.plan().hasSteadyClocks() ? builder.leaseReads() : builder).build();
     }
 
     /** Closes the node in order, or kills it if it is still starting. */

@@ -6,9 +6,6 @@ import java.util.function.LongConsumer;
 record StoreSeeds(Class<?> test, long count) {
     private static final long FIRST = Long.getLong("raft.first", 1);
 
-    /** Only the fixed seeds must reach rare situations: a few new ones may miss them by chance. */
-    static final boolean ARE_FIXED = FIRST == 1;
-
     /** Runs each seed. A failure says how to replay it. */
     void forEach(LongConsumer run) {
         System.out.println(test.getSimpleName() + ": seeds " + FIRST + " to " + (FIRST + count - 1));

@@ -4,7 +4,7 @@ import io.raftlite.node.store.SimulatedStore;
 
 /** Runs the store under faults with enough keys that its tree splits and merges, also while a snapshot is being written. */
 public final class StoreTreeRun {
-    private static final long HISTORY_BYTES = 1 << 20;
+    private static final long HISTORY_BYTES = 4_000;
 
     private StoreTreeRun() {}
 

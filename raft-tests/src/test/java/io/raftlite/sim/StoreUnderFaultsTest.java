@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
  */
 class StoreUnderFaultsTest {
     private static final long SEEDS = Long.getLong("raft.store.seeds", 40);
-    private static final long HISTORY_BYTES = 1 << 20;
+
+    /** So short that a history forgets changes for which a watch asks. */
+    private static final long HISTORY_BYTES = 1_000;
 
     private long expired;
     private long served;

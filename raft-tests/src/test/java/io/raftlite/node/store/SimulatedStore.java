@@ -17,14 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 
 /** The production {@link StoreMachine}, with all that it keeps beside the replicated state. */
 public class SimulatedStore implements StateMachine {
-    /** The result of {@link #read} if changes are forgotten. */
-    public static final long FORGOTTEN = ChangeHistory.FORGOTTEN;
-
     private static final int PAGE_BYTES = 500;
+    private static final int MAX_WATCH_LAG = 32;
 
     /** A change of one key; without a value, it was removed. */
     public record Change(long index, String key, Optional<Content> value) {}
@@ -33,6 +30,9 @@ public class SimulatedStore implements StateMachine {
     public interface Listener {
         /** A command was applied, and has made these changes. */
         void applied(ApplyContext entry, ByteBuffer command, ByteBuffer result, List<Change> changes);
+
+        /** The history has claimed that these are all changes after one index, and up to another. */
+        void remembered(long after, long last, List<Change> changes);
 
         /** A query has read the state at this index. */
         void queried(long index, long timeMillis, ByteBuffer query, ByteBuffer result);
@@ -64,8 +64,9 @@ public class SimulatedStore implements StateMachine {
         ByteBuffer result = machine.apply(entry, command.duplicate());
         lastApplied = entry.index();
         List<Change> changes = new ArrayList<>();
-        readHistory(lastApplied - 1, key -> true, changes);
+        readHistory(lastApplied - 1, changes);
         listener.applied(entry, command, result, changes);
+        resumeWatch(lastApplied - lastApplied % MAX_WATCH_LAG);
         return result;
     }
 
@@ -85,26 +86,21 @@ public class SimulatedStore implements StateMachine {
         machine.migrate(entry);
     }
 
-    private long readHistory(long after, Predicate<String> wanted, List<Change> to) {
+    /** Reads the history as a watch does that comes from another member. */
+    private void resumeWatch(long after) {
+        List<Change> changes = new ArrayList<>();
+        long last = readHistory(after, changes);
+        if (last != ChangeHistory.FORGOTTEN) {
+            listener.remembered(after, last, changes);
+        }
+    }
+
+    private long readHistory(long after, List<Change> to) {
         return history.read(
                 after,
                 history.lastIndex(),
-                wanted,
+                key -> true,
                 (index, key, value) -> to.add(new Change(index, key, Optional.ofNullable(value))));
-    }
-
-    /**
-     * Adds the changes after an index to a list; see {@link ChangeHistory#read}.
-     *
-     * @return the index up to which they were added, or {@link #FORGOTTEN}
-     */
-    public long read(long after, Predicate<String> wanted, List<Change> to) {
-        return readHistory(after, wanted, to);
-    }
-
-    /** Returns the first index after which all changes are known. */
-    public long oldest() {
-        return history.oldest();
     }
 
     @Override
