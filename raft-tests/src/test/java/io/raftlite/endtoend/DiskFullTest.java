@@ -29,7 +29,8 @@ class DiskFullTest {
 
     @Test
     void a_cluster_outlives_a_full_disk_of_its_leader_and_then_of_all() throws Exception {
-        assumeTrue(Boolean.getBoolean("raft.disks"), "skipped: it mounts file systems, and is run by -Pdisks");
+        assumeTrue(
+                Boolean.getBoolean("raft.disks"), "skipped: it mounts file systems, and is run by -Dtests.tags=disks");
         MountedFileSystem.assumePossible(directory);
         TreeMap<String, MountedFileSystem> disks = new TreeMap<>();
         try (RealCluster cluster = new RealCluster(directory, 3);
@@ -84,7 +85,8 @@ class DiskFullTest {
     /** Btrfs never overwrites in place, so the reserved space of a segment cannot be used for its records. */
     @Test
     void a_node_outlives_a_full_disk_that_reserves_nothing() throws Exception {
-        assumeTrue(Boolean.getBoolean("raft.disks"), "skipped: it mounts file systems, and is run by -Pdisks");
+        assumeTrue(
+                Boolean.getBoolean("raft.disks"), "skipped: it mounts file systems, and is run by -Dtests.tags=disks");
         MountedFileSystem.assumePossible(directory);
         Path image = directory.resolve("btrfs");
         try {

@@ -66,7 +66,7 @@ final class NamespaceNetwork implements FaultyNetwork {
     static void assumePossible() throws InterruptedException {
         assumeTrue(
                 Boolean.getBoolean("raft.namespaces"),
-                "skipped: it makes network namespaces, and is run by -Pnamespaces");
+                "skipped: it makes network namespaces, and is run by -Dtests.tags=namespaces");
         String trial = namespace("trial");
         try {
             ip("netns add " + trial);

@@ -37,7 +37,7 @@ class PowerFailureTest {
 
     @Test
     void no_acknowledged_write_is_lost_and_every_start_succeeds() throws Exception {
-        assumeTrue(CUTS > 0, "skipped: it mounts file systems and cuts them off, and is run by -Pdisks");
+        assumeTrue(CUTS > 0, "skipped: it mounts file systems and cuts them off, and is run by -Dtests.tags=disks");
         MountedFileSystem.assumePossible(directory);
         long seed = Long.getLong("raft.power.seed", System.nanoTime());
         System.out.println("power cuts: seed " + seed);
