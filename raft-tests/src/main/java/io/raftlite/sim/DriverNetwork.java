@@ -4,6 +4,7 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Ready;
 import io.raftlite.driver.ReplicaDriver;
+import io.raftlite.sim.events.EventQueue;
 import io.raftlite.wire.MessageCodec;
 import java.io.IOException;
 import java.io.InputStream;

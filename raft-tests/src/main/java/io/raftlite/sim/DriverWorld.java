@@ -4,6 +4,7 @@ import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.sim.events.EventQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.function.BooleanSupplier;
 final class DriverWorld {
     final long seed;
     final List<String> founders;
-    final EventQueue events = new EventQueue();
+    final EventQueue events = new EventQueue(SimulationException::new);
     final EventTrace trace = new EventTrace();
     final Map<NodeId, DriverServer> servers = new TreeMap<>();
     final DriverNetwork network;

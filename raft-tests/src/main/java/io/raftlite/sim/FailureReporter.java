@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.sim.events.EventQueue;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.sim.events.EventQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

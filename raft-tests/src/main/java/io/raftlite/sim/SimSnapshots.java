@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.sim.events.EventQueue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -10,6 +10,7 @@ import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
+import io.raftlite.sim.events.EventQueue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,6 +6,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.sim.events.EventQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -69,7 +70,9 @@ public final class Simulation {
         this.builder = builder;
         this.seed = builder.seed;
         this.admission = new SimAdmission(builder.admission);
-        this.eventQueue = builder.sibling.map(other -> other.eventQueue).orElseGet(EventQueue::new);
+        this.eventQueue = builder.sibling
+                .map(other -> other.eventQueue)
+                .orElseGet(() -> new EventQueue(SimulationException::new));
         this.trace = builder.sibling.map(other -> other.trace).orElseGet(EventTrace::new);
         this.disks = builder.firstDisk;
         this.maxRecentKeys = builder.maxRecentKeys;

@@ -21,9 +21,8 @@
  *       {@code IdlePeriods} let the log time reach their deadlines.
  * </ul>
  *
- * <p>The tests of this package also run more of the product in the simulator: the node's engine ({@code EngineRun}, on
- * {@code SimHost}, {@code SimJvm} and {@code SimSockets}), whole nodes with their catalog
- * ({@code LifecycleRun}), the key-value store ({@code StoreCluster}) and locks ({@code LockRun}).
+ * <p>The tests of this package also run the node's engine ({@code EngineRun}) and the key-value store in the simulator. Whole nodes and
+ * the client run in the test packages {@code lifecycle} and {@code client}, on the simulated JVM of {@code jvm}.
  */
 @NullMarked
 package io.raftlite.sim;

@@ -41,6 +41,7 @@ final class ImportRulesTest {
     private static final String WRAPPER = "io.raftlite.wrapper";
     private static final String TYPED = "io.raftlite.typed";
     private static final String SIM = "io.raftlite.sim";
+    private static final String EVENTS = "io.raftlite.sim.events";
     private static final String SCENARIO = "io.raftlite.sim.scenario";
     private static final String EXPLORE = "io.raftlite.sim.explore";
     private static final String LINK = "io.raftlite.http.link";
@@ -153,7 +154,7 @@ final class ImportRulesTest {
     @ArchTest
     static final ArchRule the_simulator_sees_only_the_core = classes()
             .that()
-            .resideInAPackage(SIM)
+            .resideInAnyPackage(SIM, EVENTS)
             .and()
             .doNotHaveFullyQualifiedName(SIM + ".TempDirectories")
             .and()
@@ -174,6 +175,7 @@ final class ImportRulesTest {
                     WRAPPER,
                     WIRE,
                     TYPED,
+                    EVENTS,
                     SIM)));
 
     /** Only TempDirectories may use files, because a user's database needs real ones. */
@@ -240,7 +242,8 @@ final class ImportRulesTest {
     @ArchTest
     static final ArchRule the_deterministic_packages_have_no_clock_no_thread_and_no_randomness = noClasses()
             .that()
-            .resideInAnyPackage(CORE, REPLICA, BOOTSTRAP, DRIVER, WIRE, SIM, SCENARIO, EXPLORE, CODEC, PLACEMENT)
+            .resideInAnyPackage(
+                    CORE, REPLICA, BOOTSTRAP, DRIVER, WIRE, SIM, EVENTS, SCENARIO, EXPLORE, CODEC, PLACEMENT)
             .and()
             // This class exposes state machines that read the clock; no simulated run depends on it.
             .doNotHaveFullyQualifiedName(SIM + ".WallClockWaiter")

@@ -9,7 +9,7 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.StorageException;
 import io.raftlite.node.threads.SharedThreads;
-import io.raftlite.sim.SimLoop;
+import io.raftlite.sim.jvm.SimLoop;
 
 /** Wires what the groups of a node share as {@link NodeHost} does, but without a port. It runs in a simulated process only. */
 public final class SimulatedHost {

@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.sim.jvm.SimJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

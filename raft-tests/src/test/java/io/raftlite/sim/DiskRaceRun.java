@@ -14,6 +14,11 @@ import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
+import io.raftlite.sim.events.EventQueue;
+import io.raftlite.sim.jvm.SimExecutor;
+import io.raftlite.sim.jvm.SimJvm;
+import io.raftlite.sim.jvm.SimMachine;
+import io.raftlite.sim.jvm.SimThreads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +57,7 @@ final class DiskRaceRun implements SimMachine, StorageContract.Bench {
 
     private final long seed;
     private final Lots random;
-    private final EventQueue eventQueue = new EventQueue();
+    private final EventQueue eventQueue = new EventQueue(SimulationException::new);
     private final SimClock clock = new SimClock(eventQueue::now);
     private final SimThreads threads = new SimThreads(eventQueue, this::close);
     private final MemoryVolume volume;

@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.sim.jvm.EngineClassLoader;
 import java.util.Map;
 import java.util.function.LongFunction;
 

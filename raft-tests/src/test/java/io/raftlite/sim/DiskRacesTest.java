@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.sim.jvm.EngineClassLoader;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

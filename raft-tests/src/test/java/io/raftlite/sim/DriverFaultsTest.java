@@ -16,6 +16,7 @@ import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.replica.Origin;
+import io.raftlite.sim.events.EventQueue;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -357,7 +358,7 @@ class DriverFaultsTest {
 
     @Test
     void a_scheduler_that_refuses_tasks_halts_the_member() {
-        EventQueue events = new EventQueue();
+        EventQueue events = new EventQueue(SimulationException::new);
         AtomicBoolean isShutDown = new AtomicBoolean();
         ReplicaDriver member = alone(events).inMemory(() -> 1).start((task, delay, unit) -> {
             if (isShutDown.get()) {
@@ -377,7 +378,7 @@ class DriverFaultsTest {
 
     @Test
     void an_unsafe_or_incomplete_member_is_refused() {
-        EventQueue events = new EventQueue();
+        EventQueue events = new EventQueue(SimulationException::new);
 
         assertThatThrownBy(() -> alone(events).start((task, delay, unit) -> {}))
                 .hasMessageContaining("storage(…) or inMemory(…)");

@@ -2,7 +2,11 @@ package io.raftlite.sim;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
+import io.raftlite.client.http.Connections;
 import io.raftlite.replica.Applied;
+import io.raftlite.sim.events.EventQueue;
+import io.raftlite.sim.jvm.SimSockets;
+import io.raftlite.sim.jvm.SimWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.sim.jvm.SimSocket;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

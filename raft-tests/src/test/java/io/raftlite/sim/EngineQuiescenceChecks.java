@@ -4,6 +4,7 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
+import io.raftlite.sim.jvm.SimSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,8 @@ import io.raftlite.NodeId;
 import io.raftlite.node.SimulatedEngine;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
+import io.raftlite.sim.jvm.EngineClassLoader;
+import io.raftlite.sim.jvm.SimJvm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

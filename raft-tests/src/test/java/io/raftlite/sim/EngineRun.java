@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.NodeId;
+import io.raftlite.sim.jvm.SimJvm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

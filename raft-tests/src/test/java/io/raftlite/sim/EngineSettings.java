@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.sim.jvm.SimWorld;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.raftlite.sim;
 
 /** The situations whose coverage is counted: the runs of the engine must reach each of them. */
-enum EngineSituation {
+public enum EngineSituation {
     POWER_LOSS,
     CRASH_IN_RECOVERY,
     CHECKPOINT,

@@ -18,6 +18,8 @@ import io.raftlite.replica.Origin;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Storage;
+import io.raftlite.sim.jvm.SimJvm;
+import io.raftlite.sim.jvm.SimSockets;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -10,6 +10,8 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.node.storage.StorageException;
+import io.raftlite.sim.jvm.SimJvm;
+import io.raftlite.sim.jvm.SimMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

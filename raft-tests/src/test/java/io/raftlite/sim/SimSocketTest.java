@@ -4,8 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.NodeId;
+import io.raftlite.client.http.Connections;
 import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.sim.events.EventQueue;
+import io.raftlite.sim.jvm.SimJvm;
+import io.raftlite.sim.jvm.SimMachine;
+import io.raftlite.sim.jvm.SimSocket;
+import io.raftlite.sim.jvm.SimWorld;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Supplier;

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
+import io.raftlite.sim.events.EventQueue;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -10,7 +11,7 @@ import java.util.function.Function;
 public final class SimStorageBench implements StorageContract.Bench {
     private static final long TIMEOUT_NANOS = 20_000_000_000L;
 
-    private final EventQueue eventQueue = new EventQueue();
+    private final EventQueue eventQueue = new EventQueue(SimulationException::new);
     private final SimStorage storage;
 
     /** Starts with what the disk holds. */

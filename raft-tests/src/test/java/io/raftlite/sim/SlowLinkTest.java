@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.sim.jvm.EngineClassLoader;
+import io.raftlite.sim.jvm.SimJvm;
+import io.raftlite.sim.jvm.SimWorld;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Transport;
+import io.raftlite.sim.events.EventQueue;
 import io.raftlite.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ class TransportContractTest {
     private static class SimBench implements TransportContract.Bench {
         private static final long TIMEOUT_NANOS = 1_000_000_000L;
 
-        private final EventQueue eventQueue = new EventQueue();
+        private final EventQueue eventQueue = new EventQueue(SimulationException::new);
         private final SimNetwork network = new SimNetwork(1, eventQueue, new Observers());
         private final Map<NodeId, List<Message>> received = new TreeMap<>();
         private final Map<NodeId, Function<Message, Optional<Message>>> responders = new TreeMap<>();

@@ -1,6 +1,6 @@
 package io.raftlite.node.store;
 
-import io.raftlite.sim.ClientWiring;
+import io.raftlite.sim.client.ClientWiring;
 
 /** Lets the plan of a run choose how many changes its nodes keep for watches. */
 public final class SimulatedHistory {

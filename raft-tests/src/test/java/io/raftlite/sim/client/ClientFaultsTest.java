@@ -1,0 +1,155 @@
+package io.raftlite.sim.client;
+
+import static io.raftlite.sim.jvm.SeedRunner.names;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.sim.jvm.SeedRunner;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The shipped client at whole nodes, under faults. {@code -Draft.seed=N} runs one seed and prints its events, {@code -Draft.first=N} sets the
+ * first seed, and {@code -Draft.clients.seeds=N} the number of seeds of the long search.
+ */
+@Timeout(value = 6, unit = TimeUnit.HOURS)
+class ClientFaultsTest {
+    /** The number of seeds that reach every fault and situation. */
+    private static final int ENOUGH = 500;
+
+    /** The number of seeds that every commit runs. */
+    private static final int SAMPLE = 30;
+
+    @Test
+    void clients_keep_their_guarantees_beside_a_bad_node() {
+        SeedRunner runner = runner();
+        if (runner.replay()) {
+            return;
+        }
+        runner.requirePasses("3,ALL_ENDPOINTS,HANG,leader,write", ClientSituation.CALL_TIMED_BESIDE_A_BAD_NODE.name());
+        runner.requirePasses("64,ONLY_BALANCER,HANG,follower,keep", ClientSituation.BALANCER_CHOSE_A_BAD_NODE.name());
+        runner.requirePasses("1,ALL_ENDPOINTS,OUTAGE,leader,watch.*", "fault " + ClientFault.OUTAGE);
+        runner.requirePasses("2,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", "fault " + ClientFault.REMOVE);
+        runner.requirePasses("34,ONLY_BALANCER,REMOVE,leader,keep.a.watch", ClientSituation.LEARNER_REMOVED.name());
+        runner.requirePasses(
+                "1+flood,ALL_ENDPOINTS,KILL,follower,flood",
+                ClientSituation.FURTHER_SESSION_USED.name(),
+                ClientSituation.FURTHER_SESSION_REFUSED.name(),
+                ClientSituation.IDLE_FURTHER_SESSION_EXPIRED.name(),
+                ClientSituation.FLOOD_KEPT_ITS_ORDER.name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1,SECOND_CLUSTER,RESTORE,leader", "2,SECOND_CLUSTER_TUNNEL,KILL,leader,write|read|keep.*"})
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void another_cluster_at_the_addresses_of_the_members_is_only_probed(String plan) {
+        runner().requirePasses(plan, ClientSituation.SECOND_CLUSTER_PROBED.name());
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void another_cluster_that_takes_over_the_addresses_of_the_members_executes_nothing() {
+        runner().requirePasses("1,SECOND_CLUSTER_LATER,HANG,leader", ClientSituation.SECOND_CLUSTER_REFUSED.name());
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_call_costs_one_request_behind_a_firewall() {
+        runner().requirePasses("1,FIREWALL,KILL,follower,write", "calls counted with FIREWALL");
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_stale_read_stays_at_an_endpoint_that_refuses_writes_because_the_others_hang() {
+        runner().requirePasses(
+                        "1,ALL_ENDPOINTS,MAJORITY_HANGS,leader,write|stale.read",
+                        ClientSituation.STALE_READ_TIMED_WITHOUT_A_LEADER.name());
+    }
+
+    /** The removed node cannot begin the watch without a leader, and the client's pool has a connection to it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"17990565310019", "17990565310354"})
+    @Tag("long")
+    @Tag("search")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_watch_that_is_ahead_of_a_removed_node_leaves_it_behind_a_balancer(String seed) {
+        runner().requirePasses(seed, ClientSituation.NODE_REMOVED.name());
+    }
+
+    @Test
+    @Tag("long")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void clients_keep_their_guarantees_in_a_few_runs() {
+        Map<String, Long> totals = SeedRunner.search(ClientFaultsTest::runner, ClientPlan.ofSeeds(1, SAMPLE), 1);
+
+        assertThat(totals)
+                .containsKeys(
+                        ClientSituation.LEASE_EXPIRED_UNDER_A_HOLDER.name(),
+                        ClientSituation.HOLDER_MISTAKEN_BY_A_CLOCK.name(),
+                        ClientSituation.UNKNOWN_WRITE_APPLIED.name(),
+                        ClientSituation.WATCH_MERGED_CHANGES.name());
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("search")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void clients_keep_their_guarantees_in_many_runs() {
+        int seeds = Integer.getInteger("raft.clients.seeds", ENOUGH);
+        long first = Long.getLong("raft.first", 1);
+
+        Map<String, Long> totals =
+                SeedRunner.search(ClientFaultsTest::runner, ClientPlan.ofSeeds(first, seeds), SeedRunner.threads());
+
+        // Other seeds may miss a rare situation by chance.
+        if (seeds >= ENOUGH && first == 1) {
+            assertThat(totals.keySet())
+                    .containsAll(names("", ClientSituation.values()))
+                    .containsAll(names("fault ", ClientFault.values()))
+                    .containsAll(names("runs with ", ClientPlan.Access.values()))
+                    .containsAll(names("calls counted with ", ClientPlan.Access.values()))
+                    .contains("runs with groups", "runs without groups");
+        }
+    }
+
+    /** Each JVM salts the order of {@code Set.of} anew, and gives objects other hash codes. */
+    @Test
+    @Tag("long")
+    @Tag("search")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void a_seed_gives_the_same_run_in_another_jvm_whatever_ran_before() throws IOException {
+        SeedRunner runner = runner();
+        runner.run("3", 0);
+        String here = runner.run("4", Integer.MAX_VALUE).report();
+
+        Process other = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ClientFaultsTest.class.getName(),
+                        "4")
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+
+        assertThat(new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .isEqualTo(here);
+    }
+
+    /** Prints the report of one plan, with all its events. */
+    public static void main(String[] arguments) throws IOException {
+        System.out.write(runner().run(arguments[0], Integer.MAX_VALUE).report().getBytes(StandardCharsets.UTF_8));
+        System.out.flush();
+    }
+
+    private static SeedRunner runner() {
+        return ClientRun.runner(Map.of());
+    }
+}
