@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.Status;
 import io.raftlite.node.store.OneNode;
@@ -46,9 +47,10 @@ class LongWaitsTest {
                 assertThat(List.of(groups.stopped(), node.stopped(), node.ready()))
                         .noneMatch(CompletableFuture::isDone);
             }
-            System.gc();
-
-            assertThat(gone).allMatch(reference -> reference.get() == null);
+            await().atMost(1, MINUTES).pollDelay(Duration.ZERO).until(() -> {
+                System.gc();
+                return gone.stream().allMatch(reference -> reference.get() == null);
+            });
         }
         ended.get(1, MINUTES);
     }

@@ -1,8 +1,10 @@
 package io.raftlite.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,11 @@ class FutureCopiesTest {
 
         pollAndCollect();
 
-        assertThat(gone).allMatch(reference -> reference.get() == null);
+        // A request for a collection may be skipped, as while another thread compresses data.
+        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).until(() -> {
+            System.gc();
+            return gone.stream().allMatch(reference -> reference.get() == null);
+        });
     }
 
     @Test
