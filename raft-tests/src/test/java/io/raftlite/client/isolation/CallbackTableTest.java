@@ -48,7 +48,7 @@ class CallbackTableTest {
     }
 
     private static void run(Clusters clusters, Row row, Outcome outcome) throws Exception {
-        Waits.retry("to attach the callbacks before the outcome", () -> {
+        Waits.retry("to attach the callbacks before the outcome", Trial.expectedAt(outcome), () -> {
             try (Trial trial = new Trial(clusters, row, outcome)) {
                 return trial.run();
             }

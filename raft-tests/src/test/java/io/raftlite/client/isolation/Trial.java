@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -57,6 +59,19 @@ final class Trial implements AutoCloseable {
                 new Program(store, counter, isClosing ? NEVER : SHORT, listeners, () -> proxy.redirect(clusters.spare));
     }
 
+    /** Returns which failures a busy machine causes: a trial of a close has neither a short timeout nor a short TTL. */
+    static Predicate<RaftClientException> expectedAt(Outcome outcome) {
+        return switch (outcome) {
+            case TIMEOUT, SUCCESS -> Trial::isLate;
+            case CLOSE, GROUP_CLOSE -> failure -> false;
+        };
+    }
+
+    /** A short TTL explains a timeout too: it limits the renewal that follows a late opening. */
+    private static boolean isLate(RaftClientException failure) {
+        return Waits.isTimeout(failure) || Waits.isExpiredLease(failure);
+    }
+
     /** Returns false if a callback was attached too late to block the client. */
     boolean run() throws Exception {
         await("the first write", store.set(unique(), "v"));
@@ -93,7 +108,7 @@ final class Trial implements AutoCloseable {
         proxy.resume();
         CompletableFuture<?> otherClient = Waits.start(() -> assertContinues(clusters.other));
         if (!isClosing) {
-            retry("a later call of the same kind", this::callAgain);
+            retry("a later call of the same kind", expectedAt(outcome), this::callAgain);
             assertContinues(store);
         } else if (outcome == Outcome.GROUP_CLOSE) {
             assertContinues(client.group("store"));
@@ -142,11 +157,17 @@ final class Trial implements AutoCloseable {
         Callback later = Callback.observer();
         row.prepare.apply(program).accept(later);
         later.awaitEntry("a later callback of the same kind");
-        return later.failure().isEmpty();
+        if (later.failure().orElse(null) instanceof RaftClientException failure) {
+            throw failure;
+        }
+        assertThat(later.failure()).isEmpty();
+        return true;
     }
 
     private static void assertContinues(RaftClient client) throws Exception {
-        retry("later calls", () -> {
+        Predicate<RaftClientException> isShortTimeout =
+                failure -> client.timeout().equals(SHORT) && Waits.isTimeout(failure);
+        retry("later calls", isShortTimeout, () -> {
             String key = unique();
             await("a later set", client.set(key, "v"));
             await(
@@ -154,7 +175,7 @@ final class Trial implements AutoCloseable {
                     client.transaction().get(key).set(key, "w").submit());
             return await("a later get", client.get(key)).isPresent();
         });
-        retry("a renewal", () -> renews(client, SHORT));
+        retry("a renewal", Trial::isLate, () -> renews(client, SHORT));
     }
 
     /** Waits for the next renewal of a shared lease: only a renewal ends one user for a missing key, and leaves the other alive. */

@@ -3,10 +3,16 @@ package io.raftlite.client.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.RaftClientException.OutcomeUnknown;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.text.ClientCodes;
+import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DynamicTest;
 
@@ -69,8 +76,24 @@ final class Waits {
         }
     }
 
-    /** Repeats an attempt until it returns true. On a busy machine, a short timeout or TTL may fail any single attempt. */
-    static void retry(String what, Callable<Boolean> attempt) throws Exception {
+    /** Returns whether a call has failed as it does when the timeout of its client ends, and no node has refused it. */
+    static boolean isTimeout(RaftClientException failure) {
+        return failure instanceof Unavailable
+                ? Set.of(ClientCodes.UNREACHABLE, ClientCodes.NOT_SENT).contains(failure.code())
+                : failure instanceof OutcomeUnknown && failure.code().equals(ErrorCodes.OUTCOME_UNKNOWN);
+    }
+
+    static boolean isExpiredLease(RaftClientException failure) {
+        return failure instanceof Refused && failure.code().equals(ErrorCodes.LEASE_EXPIRED);
+    }
+
+    /**
+     * Repeats an attempt until it returns true. On a busy machine, a short timeout or TTL may fail any single attempt.
+     *
+     * @param isExpected accepts the failures that the caller's short timeouts and TTLs explain; any other is thrown
+     */
+    static void retry(String what, Predicate<RaftClientException> isExpected, Callable<Boolean> attempt)
+            throws Exception {
         long begunNanos = System.nanoTime();
         RaftClientException last = null;
         while (System.nanoTime() - begunNanos < WAIT.toNanos()) {
@@ -79,6 +102,9 @@ final class Waits {
                     return;
                 }
             } catch (RaftClientException failure) {
+                if (!isExpected.test(failure)) {
+                    throw failure;
+                }
                 last = failure;
             }
         }
