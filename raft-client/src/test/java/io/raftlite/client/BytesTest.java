@@ -34,10 +34,7 @@ class BytesTest {
     }
 
     private RaftClient client(boolean sessions) {
-        return RaftClient.builder()
-                .endpoints(List.of(node.url()))
-                .sessions(sessions)
-                .build();
+        return FakeNode.settings(node.url()).sessions(sessions).build();
     }
 
     private static ByteBuffer bytes(String text) {

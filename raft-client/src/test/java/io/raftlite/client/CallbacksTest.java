@@ -33,7 +33,7 @@ class CallbacksTest {
     }
 
     private RaftClient.Builder builder(boolean sessions) {
-        return RaftClient.builder().endpoints(List.of(node.url())).sessions(sessions);
+        return FakeNode.settings(node.url()).sessions(sessions);
     }
 
     private static boolean await(CountDownLatch latch) {

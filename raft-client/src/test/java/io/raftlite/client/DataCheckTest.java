@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.DataCheck.Digest;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ class DataCheckTest {
     private static final String PATH = "/api/v1/digest";
 
     private final List<FakeNode> nodes = List.of(new FakeNode(), new FakeNode(), new FakeNode());
-    private final RaftClient client = RaftClient.connect(List.of(nodes.get(0).url()));
+    private final RaftClient client = FakeNode.connect(nodes.get(0).url());
 
     @BeforeEach
     void responseStatus() {
@@ -57,10 +58,9 @@ class DataCheckTest {
     @Test
     void digest_that_takes_longer_than_an_attempt_is_awaited_and_not_begun_again() {
         response(digest("11", "1.1"), digest("11", "1.1"), digest("11", "1.1"));
-        nodes.forEach(node -> node.after(Duration.ofMillis(100)));
+        nodes.forEach(node -> node.after(Duration.ofMillis(100)).timed(ApiRoute.DIGEST.path()));
 
-        try (RaftClient hasty = RaftClient.builder()
-                .endpoints(List.of(nodes.get(0).url()))
+        try (RaftClient hasty = FakeNode.settings(nodes.get(0).url())
                 .attemptTimeout(Duration.ofMillis(20))
                 .build()) {
             assertThat(hasty.admin().checkData().compared()).isEqualTo(3);

@@ -36,10 +36,7 @@ class ErrorsTest {
     }
 
     private RaftClient client(boolean sessions) {
-        return RaftClient.builder()
-                .endpoints(List.of(node.url()))
-                .sessions(sessions)
-                .build();
+        return FakeNode.settings(node.url()).sessions(sessions).build();
     }
 
     @SuppressWarnings("deprecation") // Old calls keep working.

@@ -5,6 +5,7 @@ import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlite.client.http.ClientSecurity;
+import io.raftlite.client.http.TimeoutOverride;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Forwarding;
 import io.raftlite.tls.TlsFiles;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,9 +40,38 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import okhttp3.HttpUrl;
 
-/** A node with scripted responses: each request for a path takes the next one, and the last one repeats. */
+/**
+ * A node with scripted responses: each request for a path takes the next one, and the last one repeats.
+ *
+ * <p>Take its clients from {@link #settings} or {@link #connect}, so that the test bears a machine that stalls.
+ */
 public final class FakeNode implements AutoCloseable {
+    /** A timeout that no test reaches. */
+    public static final Duration LONG = Duration.ofMinutes(2);
+
+    /**
+     * Lets a client wait for each response that will come, even if the test has chosen a short timeout. That timeout still ends
+     * the retries, and the wait at a {@linkplain #timed timed} path or at another server.
+     */
+    public static final TimeoutOverride PATIENT = new TimeoutOverride() {
+        @Override
+        public Duration ofConnect(Duration usual) {
+            return LONG;
+        }
+
+        @Override
+        public Duration ofResponse(HttpUrl url, Duration usual) {
+            Set<String> timed = TIMED_PATHS.get(url.port());
+            boolean isTimed = timed == null || timed.stream().anyMatch(url.encodedPath()::startsWith);
+            return isTimed ? usual : usual.plus(LONG);
+        }
+    };
+
+    /** Has the port of every node, dead or alive. */
+    private static final Map<Integer, Set<String>> TIMED_PATHS = new ConcurrentHashMap<>();
+
     /** Bound, and not listening: so nobody else gets the port of a node before it listens or after it is closed. */
     private static final Queue<Socket> TAKEN = new ConcurrentLinkedQueue<>();
 
@@ -123,6 +154,24 @@ public final class FakeNode implements AutoCloseable {
         server.start();
     }
 
+    /** Returns the settings of a client with long timeouts. Only a test of a timeout shortens one. */
+    public static RaftClient.Builder settings(URI... endpoints) {
+        return withLongTimeouts(RaftClient.builder().endpoints(List.of(endpoints)));
+    }
+
+    public static RaftClient connect(URI... endpoints) {
+        return settings(endpoints).build();
+    }
+
+    public static RaftClient.Builder withLongTimeouts(RaftClient.Builder client) {
+        return patient(client).timeout(LONG).attemptTimeout(LONG.dividedBy(2));
+    }
+
+    /** Keeps the timeouts of a client, and makes it {@link #PATIENT}. */
+    public static RaftClient.Builder patient(RaftClient.Builder client) {
+        return client.override(PATIENT);
+    }
+
     /** Returns an address where nobody listens, and nobody else will: its port stays taken as long as the tests run. */
     public static URI dead() {
         return URI.create("http://localhost:" + takePort());
@@ -138,6 +187,7 @@ public final class FakeNode implements AutoCloseable {
             throw new UncheckedIOException(failure);
         }
         TAKEN.add(socket);
+        TIMED_PATHS.put(socket.getLocalPort(), ConcurrentHashMap.newKeySet());
         return socket.getLocalPort();
     }
 
@@ -181,12 +231,7 @@ public final class FakeNode implements AutoCloseable {
         return URI.create("http://localhost:" + server.getAddress().getPort());
     }
 
-    /**
-     * Waits before each response, as a node does that waits for a leader.
-     *
-     * <p>A client whose time does not suffice for another such response gives up after the first one. So a test of a
-     * certain failure need not fear that the time of the client ends while it waits for a response.
-     */
+    /** Waits before each response, as a node does that waits for a leader. */
     public FakeNode after(Duration pause) {
         pauseMillis = pause.toMillis();
         return this;
@@ -206,7 +251,15 @@ public final class FakeNode implements AutoCloseable {
 
     /** Leaves the requests for a path without a response, until this node is closed. */
     public FakeNode silentFor(String path) {
-        return on(path, new Response(SILENT, ""));
+        return on(path, new Response(SILENT, "")).timed(path);
+    }
+
+    /** Lets the requests for a path time out as they would in production. */
+    public FakeNode timed(String path) {
+        TIMED_PATHS
+                .get(server.getAddress().getPort())
+                .addAll(path.equals(SUBMIT) ? List.of(SUBMIT, BATCH) : List.of(path));
+        return this;
     }
 
     /** Waits until a request has come that gets no response. */

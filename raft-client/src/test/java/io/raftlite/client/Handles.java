@@ -19,7 +19,8 @@ public final class Handles implements AutoCloseable {
 
     public Handles(Duration timeout, URI... given) {
         Endpoints endpoints = new Endpoints(List.of(given));
-        connections = new Connections(timeout, Optional.of(timeout), endpoints, FakeNode.noSecurity(), false);
+        connections = new Connections(
+                timeout, Optional.of(timeout), endpoints, FakeNode.noSecurity(), false, FakeNode.PATIENT);
         queues = new NodeQueues(connections);
         connections.setListener(queues);
         ClientSettings settings = new ClientSettings(
@@ -36,6 +37,15 @@ public final class Handles implements AutoCloseable {
 
     public static GroupCalls groupOf(RaftClient client) {
         return client.group.calls();
+    }
+
+    /** Ends the TTL of all leases of a client now, as a long pause would. The client notices that at its next check. */
+    public static void expireLeases(RaftClient client) {
+        LeaseRenewer renewer = client.group.renewer();
+        for (LeaseState lease : renewer.left(client.coordination().leases())) {
+            lease.end();
+            renewer.renewNow(lease);
+        }
     }
 
     public GroupCalls group() {

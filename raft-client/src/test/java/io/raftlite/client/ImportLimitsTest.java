@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Imports into a store of 10,000 bytes, of which the key {@code a} takes 6,000. */
 class ImportLimitsTest {
     private final FakeNode node = new FakeNode();
-    private final RaftClient client = RaftClient.connect(List.of(node.url()));
+    private final RaftClient client = FakeNode.connect(node.url());
     private final List<String> notes = new ArrayList<>();
     private final KeyImport keys = client.importKeys().notingTo(notes::add);
 

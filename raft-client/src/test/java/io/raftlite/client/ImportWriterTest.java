@@ -34,7 +34,7 @@ class ImportWriterTest {
     private final FakeNode node = new FakeNode()
             .serving("/api/v1/txn", request -> store.transact(request))
             .serving("/api/v1/kv", request -> store.read(request));
-    private final RaftClient client = RaftClient.connect(List.of(node.url()));
+    private final RaftClient client = FakeNode.connect(node.url());
 
     @AfterEach
     void close() {

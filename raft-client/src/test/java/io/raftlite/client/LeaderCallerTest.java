@@ -56,7 +56,7 @@ class LeaderCallerTest {
     void stale_reads_stay_at_the_given_node_and_writes_at_the_leader() {
         first.on("/submit", FakeNode.ledBy(second), FakeNode.ok("near", 1, 1));
         second.on("/submit", FakeNode.ok("far", 1, 1));
-        try (RaftClient client = RaftClient.connect(List.of(first.url()))) {
+        try (RaftClient client = FakeNode.connect(first.url())) {
             client.submit("SET a=1").join();
 
             assertThat(client.get("a", new ReadOptions(Consistency.STALE, 0)).join())

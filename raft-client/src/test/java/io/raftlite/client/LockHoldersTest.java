@@ -7,7 +7,6 @@ import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -32,8 +31,7 @@ class LockHoldersTest {
             .on(LEASES, OPEN)
             .on(LOCKS, HELD)
             .on("/submit", FakeNode.problem(404, "not-found", "not-applied", false));
-    private final RaftClient client =
-            RaftClient.builder().endpoints(List.of(node.url())).timeout(WAIT).build();
+    private final RaftClient client = FakeNode.connect(node.url());
 
     @AfterEach
     void close() {

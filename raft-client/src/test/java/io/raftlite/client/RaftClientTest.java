@@ -35,16 +35,12 @@ class RaftClientTest {
     }
 
     private static RaftClient client(URI... endpoints) {
-        return RaftClient.builder()
-                .endpoints(List.of(endpoints))
-                .sessions(false)
-                .build();
+        return FakeNode.settings(endpoints).sessions(false).build();
     }
 
     private static RaftClient hasty(URI... endpoints) {
-        return RaftClient.builder()
-                .endpoints(List.of(endpoints))
-                .timeout(Duration.ofSeconds(2))
+        return FakeNode.settings(endpoints)
+                .timeout(Duration.ofMillis(200))
                 .sessions(false)
                 .build();
     }
@@ -67,8 +63,7 @@ class RaftClientTest {
     void each_call_is_measured_with_its_outcome() {
         List<String> outcomes = new CopyOnWriteArrayList<>();
         first.on("/submit", ok("OK", 7, 2));
-        RaftClient.Builder measured = RaftClient.builder()
-                .endpoints(List.of(first.url()))
+        RaftClient.Builder measured = FakeNode.settings(first.url())
                 .sessions(false)
                 .onCall((took, outcome) -> {
                     assertThat(took).isPositive();
@@ -268,8 +263,8 @@ class RaftClientTest {
 
     @Test
     void problem_that_lasts_until_the_time_is_over_is_an_exception_of_its_own() {
-        first.after(Duration.ofSeconds(1)).on("/submit", problem(507, "memory-full", "not-applied", true));
-        second.after(Duration.ofSeconds(1)).on("/submit", problem(503, "no-leader", "not-applied", true));
+        first.on("/submit", problem(507, "memory-full", "not-applied", true));
+        second.on("/submit", problem(503, "no-leader", "not-applied", true));
 
         try (RaftClient full = hasty(first.url());
                 RaftClient leaderless = hasty(second.url())) {
@@ -347,21 +342,22 @@ class RaftClientTest {
         try (RaftClient client = hasty(dead)) {
             assertThatThrownBy(client.submit("SET x=1")::join)
                     .hasCauseInstanceOf(Unavailable.class)
-                    .hasMessageContaining("within 2 s")
-                    // The reason depends on how busy this machine is: refused, or no connection in time.
+                    .hasMessageContaining("within 200 ms")
                     .hasMessageContaining(dead + ": ");
         }
     }
 
     @Test
     void write_to_a_cluster_without_a_leader_ends_with_certainty() {
-        first.after(Duration.ofSeconds(1)).on("/submit", problem(503, "no-leader", "not-applied", true));
+        // The time suffices for a pause after the first response, but not for a second response.
+        first.after(Duration.ofMillis(100)).on("/submit", problem(503, "no-leader", "not-applied", true));
 
         try (RaftClient client = hasty(first.url())) {
             assertThatThrownBy(client.submit("SET x=1")::join)
                     .hasCauseInstanceOf(Unavailable.class)
                     .hasMessageContaining("nothing was done");
         }
+        assertThat(first.received("/submit")).hasSize(1);
     }
 
     @Test

@@ -28,14 +28,14 @@ class RecoveryPlanTest {
 
     @Test
     void the_plan_comes_from_another_endpoint() {
-        try (RaftClient client = RaftClient.connect(List.of(encrypted.url(), survivor.url()))) {
+        try (RaftClient client = FakeNode.connect(encrypted.url(), survivor.url())) {
             assertThat(client.admin().planRecovery(List.of("C")).survivors()).containsExactly("A");
         }
     }
 
     @Test
     void without_another_endpoint_the_error_names_the_cause() {
-        try (RaftClient client = RaftClient.connect(List.of(encrypted.url()))) {
+        try (RaftClient client = FakeNode.connect(encrypted.url())) {
             assertThatThrownBy(() -> client.admin().planRecovery(List.of("C")))
                     .isInstanceOfSatisfying(RaftClientException.class, refusal -> assertThat(refusal.code())
                             .isEqualTo("not-encrypted"));

@@ -27,7 +27,7 @@ class TransactionTest {
                     + "{\"key\":\"c\",\"value\":\"7\",\"version\":17},{\"key\":\"e\"}],\"index\":41,\"term\":3}");
 
     private final FakeNode node = new FakeNode();
-    private final RaftClient client = RaftClient.connect(List.of(node.url()));
+    private final RaftClient client = FakeNode.connect(node.url());
 
     @AfterEach
     void close() {

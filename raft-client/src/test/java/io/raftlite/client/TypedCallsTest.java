@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class TypedCallsTest {
     private final FakeNode node = new FakeNode();
     private final RaftClient client =
-            RaftClient.builder().endpoints(List.of(node.url())).sessions(false).build();
+            FakeNode.settings(node.url()).sessions(false).build();
 
     @AfterEach
     void close() {

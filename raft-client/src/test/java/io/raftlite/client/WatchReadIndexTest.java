@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,7 +43,7 @@ class WatchReadIndexTest {
         });
         node.start();
         URI url = URI.create("http://localhost:" + node.getAddress().getPort());
-        try (RaftClient client = RaftClient.connect(List.of(url))) {
+        try (RaftClient client = FakeNode.connect(url)) {
             Watch watch = client.watchPrefix("", 5, change -> {});
             var unused = watch.failure().thenAccept(failure -> outcome.complete(failure.getMessage()));
 

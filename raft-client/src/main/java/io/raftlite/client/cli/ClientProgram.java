@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.admin.BadPathException;
 import io.raftlite.client.text.DisplayText;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 
 /** The program {@code raft-client}: the command line of a cluster. */
@@ -48,15 +50,14 @@ public final class ClientProgram {
                 isInteractive,
                 output.isDevice(isInteractive),
                 () -> StandardOutput.isDevice(Path.of("/dev/stderr")));
-        System.exit(run(terminal, output));
+        System.exit(checkOutput(run(terminal), terminal, output));
     }
 
     /**
-     * Runs the program. If its output was lost, the error says so, because the command may have been done and must not
-     * be repeated.
+     * Returns the final exit code of a run. If its output was lost, the error says so, because the command may have been
+     * done and must not be repeated.
      */
-    static int run(Terminal terminal, StandardOutput output) {
-        int exitCode = run(terminal);
+    static int checkOutput(int exitCode, Terminal terminal, StandardOutput output) {
         terminal.out().flush();
         if (output.failure().isEmpty()) {
             return exitCode;
@@ -87,11 +88,16 @@ public final class ClientProgram {
 
     static int run(Terminal terminal) {
         FastPath fastPath = new FastPath();
-        return fastPath.tryExecute(terminal) ? ExitCode.DONE : run(terminal, fastPath);
+        return fastPath.tryExecute(terminal) ? ExitCode.DONE : run(terminal, fastPath, client -> {});
     }
 
-    private static int run(Terminal terminal, FastPath fastPath) {
-        CommandLine line = RaftClientCommand.commandLine(terminal, fastPath)
+    /**
+     * Runs a command that the fast path has not done.
+     *
+     * @param adjust lets a test change the settings of each client, after the options
+     */
+    static int run(Terminal terminal, FastPath fastPath, Consumer<RaftClient.Builder> adjust) {
+        CommandLine line = RaftClientCommand.commandLine(terminal, fastPath, adjust)
                 .setOut(terminal.out())
                 .setErr(terminal.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)

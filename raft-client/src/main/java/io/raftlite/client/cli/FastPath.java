@@ -40,9 +40,20 @@ final class FastPath {
     /** The time for all lookups. A slower one is left to the full client, after the other endpoints. */
     private static final int LOOKUP_MILLIS = 1_000;
 
+    private final int timeoutMillis;
+    private final int lookupMillis;
     private String idempotencyKey = "";
     private boolean isOutcomeUnknown;
     private long spentSeconds;
+
+    FastPath() {
+        this(TIMEOUT_MILLIS, LOOKUP_MILLIS);
+    }
+
+    FastPath(int timeoutMillis, int lookupMillis) {
+        this.timeoutMillis = timeoutMillis;
+        this.lookupMillis = lookupMillis;
+    }
 
     /** Returns the idempotency key of the command. It is created lazily, because a random UUID is slow to load. */
     String idempotencyKey() {
@@ -180,7 +191,7 @@ final class FastPath {
 
     /** Sends the command to the first node that listens. Returns its result, or empty if there is none. */
     private Optional<String> send(String command, List<URI> nodes) {
-        NameLookups lookups = new NameLookups(nodes, NameLookups.SYSTEM, LOOKUP_MILLIS);
+        NameLookups lookups = new NameLookups(nodes, NameLookups.SYSTEM, lookupMillis);
         for (URI node : nodes) {
             try {
                 if (!lookups.endsInTime(node)) {
@@ -188,8 +199,8 @@ final class FastPath {
                 }
                 HttpURLConnection connection = (HttpURLConnection)
                         node.resolve(ApiRoute.SUBMIT_PATH).toURL().openConnection(Proxy.NO_PROXY);
-                connection.setConnectTimeout(TIMEOUT_MILLIS);
-                connection.setReadTimeout(TIMEOUT_MILLIS);
+                connection.setConnectTimeout(timeoutMillis);
+                connection.setReadTimeout(timeoutMillis);
                 connection.setInstanceFollowRedirects(false);
                 connection.setDoOutput(true);
                 connection.setRequestProperty("Content-Type", "application/json");

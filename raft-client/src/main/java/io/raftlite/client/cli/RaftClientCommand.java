@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,6 +87,7 @@ final class RaftClientCommand implements Callable<Integer> {
 
     private final Terminal terminal;
     private final FastPath fastPath;
+    private final Consumer<RaftClient.Builder> adjust;
     private @Nullable CommandContext opened;
     private boolean isSurvey;
     private @Nullable Map<String, String> variables;
@@ -190,17 +192,18 @@ final class RaftClientCommand implements Callable<Integer> {
     @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "a command to replicate, such as \"SET x=100\"")
     private List<String> words = new ArrayList<>();
 
-    RaftClientCommand(Terminal terminal, FastPath fastPath) {
+    RaftClientCommand(Terminal terminal, FastPath fastPath, Consumer<RaftClient.Builder> adjust) {
         this.terminal = terminal;
         this.fastPath = fastPath;
+        this.adjust = adjust;
     }
 
     /**
      * Creates the command line with the subcommands that the arguments may name, or with all if they ask for help.
      * Picocli reads the annotations of each command by reflection, which takes longer than most commands themselves.
      */
-    static CommandLine commandLine(Terminal terminal, FastPath fastPath) {
-        RaftClientCommand root = new RaftClientCommand(terminal, fastPath);
+    static CommandLine commandLine(Terminal terminal, FastPath fastPath, Consumer<RaftClient.Builder> adjust) {
+        RaftClientCommand root = new RaftClientCommand(terminal, fastPath, adjust);
         CommandLine line = new CommandLine(root);
         List<String> arguments = terminal.arguments();
         boolean isHelp =
@@ -326,6 +329,7 @@ final class RaftClientCommand implements Callable<Integer> {
         if (isSurvey && timeout != null) {
             client.attemptTimeout(timeout);
         }
+        adjust.accept(client);
         opened = new CommandContext(
                 secure(client), terminal.out(), terminal.err(), format, terminal.coloured(), isRaw());
         // The command line has no logger.

@@ -7,7 +7,6 @@ import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.RaftClient;
 import io.raftlite.protocol.ApiRoute;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StatusCollectorTest {
@@ -15,8 +14,7 @@ class StatusCollectorTest {
     void a_leader_that_is_replaced_between_two_responses_is_no_old_copy() {
         try (FakeNode a = new FakeNode();
                 FakeNode b = new FakeNode();
-                RaftClient client =
-                        RaftClient.builder().endpoints(List.of(a.url())).build()) {
+                RaftClient client = FakeNode.connect(a.url())) {
             String before = "term: 1, leader: {id: A}, configurationIndex: 3, commitIndex: 3, members: [%s, %s]"
                     .formatted(member("A", a, "voter"), member("B", b, "learner"));
             String after = "term: 2, leader: {id: B}, configurationIndex: 5, commitIndex: 6, members: [%s]"

@@ -49,10 +49,7 @@ class BatchCallerTest {
     }
 
     private RaftClient client() {
-        return RaftClient.builder()
-                .endpoints(List.of(node.url()))
-                .sessions(false)
-                .build();
+        return FakeNode.settings(node.url()).sessions(false).build();
     }
 
     /** Submits {@code count} commands before the first one has its response. */
@@ -238,7 +235,7 @@ class BatchCallerTest {
         gate.countDown();
         CountDownLatch replaced = new CountDownLatch(1);
 
-        try (RaftClient client = RaftClient.connect(List.of(node.url()))) {
+        try (RaftClient client = FakeNode.connect(node.url())) {
             client.submit("SET k=1").join();
             node.heldBy(replaced);
             CompletableFuture<Applied> last = client.submit("SET k=2");
@@ -282,8 +279,7 @@ class BatchCallerTest {
         FakeNode silent = new FakeNode().silentFor("/submit");
         node.on("/submit", ok("OK", 3, 1));
         gate.countDown();
-        RaftClient client = RaftClient.builder()
-                .endpoints(List.of(silent.url(), node.url()))
+        RaftClient client = FakeNode.settings(silent.url(), node.url())
                 .timeout(Duration.ofSeconds(20))
                 .attemptTimeout(Duration.ofSeconds(1))
                 .sessions(false)
@@ -300,15 +296,11 @@ class BatchCallerTest {
 
     /** A timeout no longer than the attempt timeout must still leave time for batching. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 2, 60})
-    void commands_with_a_short_time_out_travel_together(int attemptTimeoutSeconds) {
-        RaftClient.Builder settings = RaftClient.builder()
-                .endpoints(List.of(node.url()))
-                .timeout(Duration.ofSeconds(2))
+    @ValueSource(ints = {1, 30})
+    void commands_with_a_short_time_out_travel_together(int factor) {
+        RaftClient.Builder settings = FakeNode.settings(node.url())
+                .attemptTimeout(FakeNode.LONG.multipliedBy(factor))
                 .sessions(false);
-        if (attemptTimeoutSeconds > 0) {
-            settings.attemptTimeout(Duration.ofSeconds(attemptTimeoutSeconds));
-        }
         node.on(BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
 
         try (RaftClient client = settings.build()) {
@@ -325,12 +317,12 @@ class BatchCallerTest {
     @Test
     void commands_that_have_little_time_left_travel_together() {
         node.on(BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
-        Duration attemptTimeout = Duration.ofSeconds(60);
+        Duration attemptTimeout = FakeNode.LONG.multipliedBy(3);
         List<CompletableFuture<NodeResponse>> responses = new ArrayList<>();
 
         try (Handles handles = new Handles(attemptTimeout, node.url())) {
             for (int i = 0; i < 3; i++) {
-                Deadline late = Deadline.in(Duration.ofSeconds(20));
+                Deadline late = Deadline.in(FakeNode.LONG);
                 ClientRequest command = ClientRequest.command("SET k=" + i);
                 responses.add(handles.open().send(command, late, attemptTimeout));
             }

@@ -24,8 +24,13 @@ class NodeOrderTest {
     private final Endpoints endpoints = new Endpoints(nodes);
 
     /** With this attempt timeout, a port that owes a response is silent at once. */
-    private final Connections connections =
-            new Connections(Duration.ofMinutes(1), Optional.of(Duration.ZERO), endpoints, FakeNode.noSecurity(), false);
+    private final Connections connections = new Connections(
+            Duration.ofMinutes(1),
+            Optional.of(Duration.ZERO),
+            endpoints,
+            FakeNode.noSecurity(),
+            false,
+            FakeNode.PATIENT);
 
     private final HttpCaller caller = new HttpCaller(connections, endpoints, endpoints::all);
     private final NodeOrder order = new NodeOrder(endpoints, caller);

@@ -129,7 +129,7 @@ class AllGroupsTest {
         Set<String> known = new HashSet<>(FOR_ALL);
         FOR_ONE.forEach(line -> known.add(line.split(" ", -1)[0]));
 
-        assertThat(RaftClientCommand.commandLine(help, new FastPath())
+        assertThat(RaftClientCommand.commandLine(help, new FastPath(), client -> {})
                         .getSubcommands()
                         .keySet())
                 .isSubsetOf(known);

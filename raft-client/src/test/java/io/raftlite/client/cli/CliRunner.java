@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.FakeNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -41,7 +42,7 @@ final class CliRunner {
 
     /** Runs a command; returns the exit code. */
     int run(String... arguments) {
-        return ClientProgram.run(new Terminal(
+        return run(new Terminal(
                 List.of(arguments),
                 new ByteArrayInputStream(input),
                 bytes,
@@ -51,6 +52,20 @@ final class CliRunner {
                 false,
                 false,
                 () -> false));
+    }
+
+    /** Runs a command like {@link ClientProgram#run(Terminal)}, with long timeouts unless it has {@code --timeout}. */
+    static int run(Terminal terminal) {
+        FastPath fastPath = fastPath();
+        boolean hasTimeout = terminal.arguments().stream().anyMatch(word -> word.startsWith("--timeout"));
+        return fastPath.tryExecute(terminal)
+                ? ExitCode.DONE
+                : ClientProgram.run(terminal, fastPath, hasTimeout ? FakeNode::patient : FakeNode::withLongTimeouts);
+    }
+
+    static FastPath fastPath() {
+        int millis = (int) FakeNode.LONG.toMillis();
+        return new FastPath(millis, millis);
     }
 
     String out() {

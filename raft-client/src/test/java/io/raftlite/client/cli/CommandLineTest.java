@@ -15,7 +15,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +46,7 @@ class CommandLineTest {
 
     /** @param isOutputTerminal whether the output is a terminal */
     private int run(String input, boolean isOutputTerminal, String... arguments) {
-        return ClientProgram.run(new Terminal(
+        return CliRunner.run(new Terminal(
                 List.of(arguments),
                 new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                 OutputStream.nullOutputStream(),
@@ -201,11 +200,7 @@ class CommandLineTest {
     void exit_code_shows_the_kind_of_failure(int status, String code, String outcome, int exitCode) {
         node.on(SUBMIT, problem(status, code, outcome, status == 503));
 
-        if (status >= 500) {
-            // The command retries until the timeout, which must be long enough for a response on a busy machine.
-            node.after(Duration.ofSeconds(1));
-        }
-        assertThat(run("--timeout", status >= 500 ? "2s" : "10s", "SET x=1")).isEqualTo(exitCode);
+        assertThat(run("--timeout", "500ms", "SET x=1")).isEqualTo(exitCode);
     }
 
     @Test
@@ -234,14 +229,14 @@ class CommandLineTest {
     void an_unknown_outcome_stays_unknown_after_a_later_refusal() {
         node.on(SUBMIT, broken(), problem(503, "no-leader", "not-applied", true));
 
-        assertThat(run("--timeout", "2s", "SET x=1")).isEqualTo(4);
+        assertThat(run("--timeout", "500ms", "SET x=1")).isEqualTo(4);
     }
 
     @Test
     void connection_that_stays_broken_is_an_unknown_outcome() {
         node.on(SUBMIT, broken());
 
-        assertThat(run("--timeout", "2s", "SET x=1")).isEqualTo(4);
+        assertThat(run("--timeout", "500ms", "SET x=1")).isEqualTo(4);
 
         assertThat(err.toString()).startsWith("error: it is not known").contains("hint: read the value");
     }
@@ -371,7 +366,7 @@ class CommandLineTest {
         node.status("A", "leader", 3, 9, List.of(node.url()));
 
         assertThat(run("leader")).isEqualTo(0);
-        assertThat(run("health", "--wait", "1s")).isEqualTo(0);
+        assertThat(run("health", "--wait", "1m")).isEqualTo(0);
 
         assertThat(out.toString()).startsWith("A " + node.url() + "\nhealthy: ");
     }

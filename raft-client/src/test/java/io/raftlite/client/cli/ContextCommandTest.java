@@ -52,7 +52,7 @@ class ContextCommandTest {
         Map<String, String> environment = new TreeMap<>(variables);
         environment.put("HOME", home.toString());
         PrintWriter writer = new PrintWriter(out, true);
-        ClientProgram.run(new Terminal(
+        CliRunner.run(new Terminal(
                 List.of(arguments),
                 InputStream.nullInputStream(),
                 OutputStream.nullOutputStream(),

@@ -37,7 +37,7 @@ class DoctorCommandTest {
     private static int doctor(StringWriter out, URI endpoint, String... options) {
         List<String> arguments = new ArrayList<>(List.of("doctor", "-e", endpoint.toString()));
         arguments.addAll(List.of(options));
-        return ClientProgram.run(new Terminal(
+        return CliRunner.run(new Terminal(
                 arguments,
                 InputStream.nullInputStream(),
                 OutputStream.nullOutputStream(),

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +21,7 @@ class FastPathTest {
     private final FakeNode node = new FakeNode().on("/submit", ok("\\\"a\\\"", 7, 2));
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    private final FastPath attempt = new FastPath();
+    private final FastPath attempt = CliRunner.fastPath();
 
     @AfterEach
     void close() {
@@ -47,8 +46,7 @@ class FastPathTest {
     }
 
     private int run(String... arguments) {
-        return ClientProgram.run(
-                terminal(arguments), new StandardOutput(OutputStream.nullOutputStream(), Path.of("/dev/stdout")));
+        return CliRunner.run(terminal(arguments));
     }
 
     @ParameterizedTest
@@ -68,7 +66,7 @@ class FastPathTest {
         String[] arguments = words.split(",", -1);
 
         assertThat(attempt.tryExecute(terminal(arguments))).isTrue();
-        assertThat(ClientProgram.run(terminal(arguments))).isZero();
+        assertThat(run(arguments)).isZero();
 
         assertThat(out).hasToString("\"a\"\n\"a\"\n");
         assertThat(node.received("/submit"))

@@ -159,8 +159,7 @@ class HealthViewsTest {
     private static String printed(Members members, ClusterStatus status) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        try (RaftClient client =
-                RaftClient.builder().endpoints(List.of(FakeNode.dead())).build()) {
+        try (RaftClient client = FakeNode.connect(FakeNode.dead())) {
             MembersView.print(
                     new CommandContext(client, out, out, CommandContext.Format.text, false, false),
                     members,

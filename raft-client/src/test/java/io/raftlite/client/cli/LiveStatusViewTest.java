@@ -120,7 +120,7 @@ class LiveStatusViewTest {
     }
 
     private static int watch(PrintWriter out, FakeNode node, String kind) {
-        return ClientProgram.run(new Terminal(
+        return CliRunner.run(new Terminal(
                 List.of("status", "--watch", "-e", node.url().toString()),
                 InputStream.nullInputStream(),
                 OutputStream.nullOutputStream(),

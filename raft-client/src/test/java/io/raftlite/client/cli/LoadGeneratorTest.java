@@ -3,21 +3,17 @@ package io.raftlite.client.cli;
 import static io.raftlite.client.FakeNode.ok;
 import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,35 +22,27 @@ import org.junit.jupiter.api.io.TempDir;
 class LoadGeneratorTest {
     private final FakeNode node = new FakeNode().on("/submit", ok("OK", 7, 2));
 
-    private final StringWriter out = new StringWriter();
-    private final StringWriter err = new StringWriter();
+    private final CliRunner cli = new CliRunner(node.url());
 
     @AfterEach
     void close() {
         node.close();
     }
 
-    private int run(String... arguments) {
-        return ClientProgram.run(new Terminal(
-                List.of(arguments),
-                InputStream.nullInputStream(),
-                OutputStream.nullOutputStream(),
-                new PrintWriter(out),
-                new PrintWriter(err),
-                Map.of("RAFT_ENDPOINTS", node.url().toString()),
-                false,
-                false,
-                () -> false));
-    }
-
+    /** What completes after the warm-up is measured. So a measurement has some results, even if the machine stalls all through it. */
     private LoadGenerator.Measurement run(Workload load) throws InterruptedException {
-        try (RaftClient client = RaftClient.connect(List.of(node.url()))) {
-            return new LoadGenerator(client, load).run(second -> {}, second -> {});
+        try (RaftClient client = FakeNode.connect(node.url())) {
+            return new LoadGenerator(client, load).run(warm -> awaitCommands(2 * load.clients()), second -> {});
         }
     }
 
+    private void awaitCommands(int more) {
+        int before = node.received("/submit").size();
+        await().atMost(FakeNode.LONG).until(() -> node.received("/submit").size() > before + more);
+    }
+
     private static Workload load(int clients, int reads, int rate) {
-        return new Workload(clients, Duration.ofSeconds(1), Duration.ofMillis(50), 16, 10, reads, rate);
+        return new Workload(clients, Duration.ofMillis(500), Duration.ofMillis(50), 16, 10, reads, rate);
     }
 
     @Test
@@ -71,7 +59,7 @@ class LoadGeneratorTest {
     void what_is_warmed_up_does_not_count() throws InterruptedException {
         List<LoadGenerator.Measurement> warm = new ArrayList<>();
         List<LoadGenerator.Measurement> counted = new ArrayList<>();
-        try (RaftClient client = RaftClient.connect(List.of(node.url()))) {
+        try (RaftClient client = FakeNode.connect(node.url())) {
             Workload load = new Workload(2, Duration.ofMillis(100), Duration.ofMillis(100), 16, 10, 0, 0);
 
             LoadGenerator.Measurement measured = new LoadGenerator(client, load).run(warm::add, counted::add);
@@ -95,12 +83,13 @@ class LoadGeneratorTest {
 
     @Test
     void at_a_fixed_rate_no_more_commands_begin_however_fast_the_responses_come() throws InterruptedException {
+        long begunNanos = System.nanoTime();
         LoadGenerator.Measurement measured = run(load(4, 0, 100));
 
         assertThat(measured.micros().getTotalCount()).isPositive();
-        // 100 a second, and those at the very beginning.
+        // 100 a second, and one at the very beginning.
         assertThat(node.received("/submit").size())
-                .isLessThanOrEqualTo((int) (measured.time().toMillis() / 10) + 100);
+                .isLessThanOrEqualTo((int) ((System.nanoTime() - begunNanos) / 10_000_000) + 1);
     }
 
     @Test
@@ -118,11 +107,11 @@ class LoadGeneratorTest {
             throws IOException {
         Path csv = directory.resolve("seconds.csv");
 
-        int code =
-                run("bench", "--clients", "2,3", "--warmup", "400ms", "--duration", "400ms", "--csv", csv.toString());
+        int code = cli.run(
+                "bench", "--clients", "2,3", "--warmup", "400ms", "--duration", "400ms", "--csv", csv.toString());
 
-        assertThat(code).as(out + "\n" + err).isZero();
-        assertThat(out.toString().lines())
+        assertThat(code).as(cli.out() + "\n" + cli.err()).isZero();
+        assertThat(cli.out().lines())
                 .satisfiesExactly(
                         titles -> assertThat(titles).contains("clients", "p50", "p99.9", "max", "failed"),
                         two -> assertThat(two).matches(" +2 .* 0"),
@@ -137,19 +126,19 @@ class LoadGeneratorTest {
 
     @Test
     void bench_prints_a_document_for_each_number_of_clients() {
-        run("-o", "json", "bench", "--clients", "2,3", "--warmup", "10ms", "--duration", "100ms");
+        cli.run("-o", "json", "bench", "--clients", "2,3", "--warmup", "10ms", "--duration", "100ms");
 
-        assertThat(out.toString().lines())
+        assertThat(cli.out().lines())
                 .extracting(line -> Json.number(Json.object(line).orElseThrow(), "clients"))
                 .containsExactly(2L, 3L);
     }
 
     @Test
     void bench_refuses_what_makes_no_sense() {
-        assertThat(run("bench", "--clients", "64,0")).isEqualTo(2);
-        assertThat(run("bench", "--clients", "64,many")).isEqualTo(2);
-        assertThat(run("bench", "--reads", "101")).isEqualTo(2);
-        assertThat(run("check", "speed")).isEqualTo(2);
+        assertThat(cli.run("bench", "--clients", "64,0")).isEqualTo(2);
+        assertThat(cli.run("bench", "--clients", "64,many")).isEqualTo(2);
+        assertThat(cli.run("bench", "--reads", "101")).isEqualTo(2);
+        assertThat(cli.run("check", "speed")).isEqualTo(2);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.raftlite.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
@@ -37,13 +38,12 @@ class LockCommandTest {
     }
 
     @Test
-    void a_wait_at_a_full_store_ends_with_the_refusal() {
-        node.on(LOCKS, FakeNode.problem(507, "memory-full", "not-applied", true));
+    void a_wait_that_the_cluster_refuses_ends_with_the_refusal() {
+        node.on(LOCKS, FakeNode.problem(403, "forbidden", "not-applied", false));
 
-        assertThat(cli.run("lock", "jobs", "--wait", "1s", "--timeout", "1m", "--", "date"))
-                .isEqualTo(5);
+        assertThat(cli.run("lock", "jobs", "--wait", "1m", "--", "date")).isEqualTo(5);
 
-        assertThat(cli.err()).contains("it is memory-full", "hint: look").doesNotContain("majority");
+        assertThat(cli.err()).contains("it is forbidden", "hint: look").doesNotContain("majority");
     }
 
     @ParameterizedTest
@@ -58,9 +58,12 @@ class LockCommandTest {
     @Test
     void an_election_says_that_it_waits_for_the_cluster() {
         node.on("/api/v1/kv", FakeNode.problem(503, "no-leader", "not-applied", true))
-                .on(LOCKS, lockResponse(true));
+                .serving(LOCKS, request -> {
+                    await().atMost(FakeNode.LONG).until(() -> !cli.err().isEmpty());
+                    return lockResponse(true);
+                });
 
-        assertThat(cli.run("elect", "jobs", "--timeout", "200ms", "--", "sleep", "2"))
+        assertThat(cli.run("elect", "jobs", "--timeout", "200ms", "--", "sleep", "0"))
                 .isZero();
 
         assertThat(cli.err()).startsWith("note: waits for the cluster: ").contains("within 200 ms");

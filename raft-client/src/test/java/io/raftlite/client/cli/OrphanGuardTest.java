@@ -36,7 +36,7 @@ class OrphanGuardTest {
         // End of input is what the guard sees when this program is killed.
         guard.getOutputStream().close();
 
-        assertThat(command.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(started).hasSize(1);
         started.get(0).onExit().get(60, TimeUnit.SECONDS);
     }

@@ -69,7 +69,7 @@ class PartialViewTest {
     @Test
     void an_explicit_timeout_lets_a_node_take_longer_than_usual() {
         stubMembers(first, "A", "leader", leader("A", first.url()), 5, member("A", first.url(), "voter", first.url()));
-        first.after(Duration.ofMillis(2_200));
+        first.after(Duration.ofMillis(2_200)).timed("/");
 
         assertThat(cli.run("health", "--timeout", "1m")).isZero();
     }
@@ -110,7 +110,7 @@ class PartialViewTest {
         stubMembers(first, "A", "follower", leader("B", second.url()), 4, members);
         stubMembers(second, "B", "leader", leader("B", second.url()), 4, members);
 
-        assertThat(cli.run("health", "--wait", "1s")).isZero();
+        assertThat(cli.run("health", "--wait", "1m")).isZero();
         assertThat(cli.run("health", "--wait", "1s", "--all")).isEqualTo(3);
     }
 

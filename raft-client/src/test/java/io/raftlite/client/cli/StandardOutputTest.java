@@ -53,7 +53,7 @@ class StandardOutputTest {
                 false,
                 false,
                 () -> false);
-        return ClientProgram.run(terminal, output);
+        return ClientProgram.checkOutput(CliRunner.run(terminal), terminal, output);
     }
 
     private int runOnFullDisk(String... arguments) throws IOException {

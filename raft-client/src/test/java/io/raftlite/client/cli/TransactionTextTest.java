@@ -3,15 +3,10 @@ package io.raftlite.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
-import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,8 +17,7 @@ class TransactionTextTest {
     private static final String ROUTE = "/api/v1/txn";
 
     private final FakeNode node = new FakeNode();
-    private final StringWriter out = new StringWriter();
-    private final StringWriter err = new StringWriter();
+    private final CliRunner cli = new CliRunner(node.url());
 
     @AfterEach
     void close() {
@@ -33,16 +27,7 @@ class TransactionTextTest {
     private int transact(String text, Charset charset, String... more) {
         List<String> arguments = new ArrayList<>(List.of("submit", "--txn", "-"));
         arguments.addAll(List.of(more));
-        return ClientProgram.run(new Terminal(
-                arguments,
-                new ByteArrayInputStream(text.getBytes(charset)),
-                OutputStream.nullOutputStream(),
-                new PrintWriter(out),
-                new PrintWriter(err),
-                Map.of("RAFT_ENDPOINTS", node.url().toString()),
-                false,
-                false,
-                () -> false));
+        return cli.with(text.getBytes(charset)).run(arguments.toArray(String[]::new));
     }
 
     private void respond(int status, String json) {
@@ -69,13 +54,13 @@ class TransactionTextTest {
             get none
             """, StandardCharsets.UTF_8);
 
-        assertThat(exitCode).as(err.toString()).isZero();
+        assertThat(exitCode).as(cli.err()).isZero();
         assertThat(node.received(ROUTE).get(0).body())
                 .isEqualTo(
                         ("{'if':[{'key':'ann','value':'100'},{'key':'bob','absent':true},{'key':'rate','version':3}],'then':[{'set':'ann','value':'90'},{'set':'r','value':'"
                                         + "  with blanks  ','ttl':'300s'},{'delete':'cart'},{'get':'rate'},{'get':'none'}]}")
                                 .replace('\'', '"'));
-        assertThat(out).hasToString("rate=7\nnone\n");
+        assertThat(cli.out()).isEqualTo("rate=7\nnone\n");
     }
 
     @Test
@@ -85,7 +70,7 @@ class TransactionTextTest {
         assertThat(transact("\uFEFFset ä = ö\r\n", StandardCharsets.UTF_16LE)).isZero();
 
         assertThat(node.received(ROUTE).get(0).body()).contains("\"set\":\"ä\",\"value\":\"ö\"");
-        assertThat(out).hasToString("OK\n");
+        assertThat(cli.out()).isEqualTo("OK\n");
     }
 
     /** No-break spaces come with text copied from web pages, and look like plain spaces. */
@@ -94,7 +79,7 @@ class TransactionTextTest {
         respond(200, "{'success':true,'results':[{'key':'a','version':9}],'index':9}");
 
         assertThat(transact("\u00a0set\u00a0a =\u00a0b\u00a0c\u00a0\n\u00a0\n", StandardCharsets.UTF_8))
-                .as(err.toString())
+                .as(cli.err())
                 .isZero();
 
         assertThat(node.received(ROUTE).get(0).body()).isEqualTo("{\"then\":[{\"set\":\"a\",\"value\":\"b\u00a0c\"}]}");
@@ -111,7 +96,7 @@ class TransactionTextTest {
         assertThat(transact("if ann = 100\nif bob = 1\nset ann = 0\n", StandardCharsets.UTF_8))
                 .isEqualTo(1);
 
-        assertThat(out).hasToString("NO\nann=90\nbob\n");
+        assertThat(cli.out()).isEqualTo("NO\nann=90\nbob\n");
     }
 
     @ParameterizedTest
@@ -132,7 +117,7 @@ class TransactionTextTest {
     void wrong_line_is_named_and_nothing_is_sent(String line, String reason) {
         assertThat(transact(line, StandardCharsets.UTF_8)).isEqualTo(2);
 
-        assertThat(err.toString()).contains(reason, "hint: ");
+        assertThat(cli.err()).contains(reason, "hint: ");
         assertThat(node.received(ROUTE)).isEmpty();
     }
 }

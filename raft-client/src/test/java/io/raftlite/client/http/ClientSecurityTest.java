@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.tls.TlsFiles;
@@ -101,8 +102,7 @@ class ClientSecurityTest {
         });
         server.start();
         URI node = URI.create("https://localhost:" + server.getAddress().getPort());
-        try (RaftClient client =
-                RaftClient.builder().endpoints(List.of(node)).authorities(file).build()) {
+        try (RaftClient client = FakeNode.settings(node).authorities(file).build()) {
             // The first requests open connections, and each handshake reloads the file.
             for (int i = 0; i < 10; i++) {
                 client.scan("", "", 1).join();

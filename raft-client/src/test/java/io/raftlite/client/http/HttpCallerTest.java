@@ -28,8 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class HttpCallerTest {
     private static Handles handles(String... addresses) {
-        return new Handles(
-                Duration.ofSeconds(30), Stream.of(addresses).map(URI::create).toArray(URI[]::new));
+        return new Handles(FakeNode.LONG, Stream.of(addresses).map(URI::create).toArray(URI[]::new));
     }
 
     @Test
@@ -37,9 +36,9 @@ class HttpCallerTest {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Handles handles = handles("https://localhost:" + server.getLocalPort())) {
             HttpCaller caller = handles.group().caller();
-            server.setSoTimeout(30_000);
+            server.setSoTimeout(60_000);
             URI node = URI.create("https://localhost:" + server.getLocalPort());
-            CompletableFuture<NodeResponse> response = caller.get(node, "/", Duration.ofSeconds(30));
+            CompletableFuture<NodeResponse> response = caller.get(node, "/", FakeNode.LONG);
             try (Socket socket = server.accept()) {
                 OutputStream out = socket.getOutputStream();
                 out.write("this is no answer to the greeting of TLS\n".getBytes(StandardCharsets.US_ASCII));
@@ -67,7 +66,7 @@ class HttpCallerTest {
         try (Handles handles = handles(node.toString())) {
             HttpCaller caller = handles.group().caller();
             ClientRequest write = ClientRequest.command("INCR n");
-            Deadline deadline = Deadline.in(Duration.ofSeconds(30));
+            Deadline deadline = Deadline.in(FakeNode.LONG);
 
             assertThat(caller.call(node, write, "/submit", new AttemptDeadline(caller, node, deadline, deadline), false)
                             .join()
@@ -88,12 +87,12 @@ class HttpCallerTest {
                 Handles handles = handles(
                         "http://127.0.0.1:" + silent.getLocalPort(), node.url().toString())) {
             HttpCaller caller = handles.group().caller();
-            node.on("/late", FakeNode.ok("OK", 2, 1));
+            node.on("/late", FakeNode.ok("OK", 2, 1)).timed("/late");
             URI deaf = URI.create("http://127.0.0.1:" + silent.getLocalPort());
             for (int i = 1; i < HttpCaller.MAX_IN_FLIGHT; i++) {
-                assertThat(caller.get(deaf, "/", Duration.ofSeconds(30))).isNotDone();
+                assertThat(caller.get(deaf, "/", FakeNode.LONG)).isNotDone();
             }
-            CompletableFuture<NodeResponse> first = caller.get(node.url(), "/first", Duration.ofSeconds(30));
+            CompletableFuture<NodeResponse> first = caller.get(node.url(), "/first", FakeNode.LONG);
             CompletableFuture<NodeResponse> late = caller.get(node.url(), "/late", Duration.ofMillis(200));
             Deadline deadline = Deadline.in(Duration.ofMillis(200));
             while (!deadline.isOver()) {
@@ -117,7 +116,8 @@ class HttpCallerTest {
                 Optional.empty(),
                 new Endpoints(List.of(FakeNode.dead())),
                 FakeNode.noSecurity(),
-                false);
+                false,
+                FakeNode.PATIENT);
         CompletableFuture<Thread> ofTimer = new CompletableFuture<>();
         CompletableFuture<Thread> ofTask = new CompletableFuture<>();
         closed.close();

@@ -34,10 +34,7 @@ class MemberRoutesTest {
     }
 
     private RaftClient.Builder client() {
-        return RaftClient.builder()
-                .endpoints(List.of(balancer.url()))
-                .timeout(LIMIT)
-                .sessions(false);
+        return FakeNode.settings(balancer.url()).sessions(false);
     }
 
     @Test
@@ -107,7 +104,8 @@ class MemberRoutesTest {
                 new Response(403, "{}"));
         Endpoints given = new Endpoints(List.of(balancer.url()));
 
-        try (Connections connections = new Connections(LIMIT, Optional.empty(), given, FakeNode.noSecurity(), true)) {
+        try (Connections connections =
+                new Connections(LIMIT, Optional.empty(), given, FakeNode.noSecurity(), true, FakeNode.PATIENT)) {
             assertThat(new HttpCaller(connections, given, given::all)
                             .get(leader.url(), "/groups", LIMIT)
                             .join()
@@ -119,7 +117,7 @@ class MemberRoutesTest {
     @Test
     void a_member_that_responds_again_is_used_when_no_node_can_forward_to_it() {
         CountDownLatch isBypassed = new CountDownLatch(1);
-        leader.on("/api/v1/cluster", new Response(200, "{}")).heldBy(isBypassed);
+        leader.on("/api/v1/cluster", new Response(200, "{}")).heldBy(isBypassed).timed("/submit");
         balancer.on("/submit", ledBy(leader)).serving(forward, request -> {
             isBypassed.countDown();
             return problem(503, "not-forwarded", "not-applied", true);

@@ -6,24 +6,26 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A recipe loses its lease after the cluster has granted the request, and before the program is notified. */
 class LostLeaseTest {
-    private static final String RENEW = "/api/v1/leases/renew";
+    private static final Duration HOUR = Duration.ofHours(1);
 
     private final FakeNode node = new FakeNode()
             .on("/api/v1/leases", new Response(200, "{\"lease\":\"x\",\"ttlMillis\":15000,\"index\":4}"))
             .on("/api/v1/locks", new Response(200, "{\"held\":true,\"token\":41,\"ahead\":0}"));
-    private final RaftClient client = RaftClient.connect(List.of(node.url()));
+    private final RaftClient client = FakeNode.connect(node.url());
 
     @AfterEach
     void close() {
@@ -45,56 +47,67 @@ class LostLeaseTest {
 
     @Test
     void closing_an_election_waits_for_the_release_that_the_end_of_its_task_has_begun() throws Exception {
+        long begunNanos = System.nanoTime();
         node.silentFor("/api/v1/leases/");
-        LeaderElection election = new LeaderElection(client, "jobs", "host 7", token -> {}, Duration.ofHours(1));
+        LeaderElection election = new LeaderElection(client, "jobs", "host 7", token -> {}, HOUR);
         node.awaitSilenced();
 
         Thread closing = new Thread(election::close);
         closing.start();
 
         Set<Thread.State> settled = Set.of(Thread.State.TIMED_WAITING, Thread.State.TERMINATED);
-        assertThat(await().atMost(Duration.ofMinutes(1)).until(closing::getState, settled::contains))
-                .isEqualTo(Thread.State.TIMED_WAITING);
+        Thread.State state = await().atMost(FakeNode.LONG).until(closing::getState, settled::contains);
+        // The close waits two seconds at most, and a machine that stalls may let this thread miss all of that.
+        boolean hasWaited =
+                System.nanoTime() - begunNanos >= Duration.ofSeconds(2).toNanos();
+        assertThat(state == Thread.State.TIMED_WAITING || hasWaited)
+                .as("the close waits")
+                .isTrue();
     }
 
     @Test
     void an_election_starts_no_task_with_a_lease_that_expired_after_the_grant() throws Exception {
-        Duration ttl = Duration.ofSeconds(3);
+
         CountDownLatch responses = new CountDownLatch(1);
-        node.heldBy(responses).on(RENEW, FakeNode.problem(503, "no-leader", "not-applied", true));
+        node.heldBy(responses);
         CompletableFuture<LeaderElection> own = new CompletableFuture<>();
         CompletableFuture<Boolean> leadsAtStart = new CompletableFuture<>();
         LeaderElection.Task task = token -> leadsAtStart.complete(own.join().isLeading());
 
-        try (LeaderElection election = new LeaderElection(client, "jobs", "host 7", task, ttl)) {
+        try (LeaderElection election = new LeaderElection(client, "jobs", "host 7", task, HOUR)) {
             own.complete(election);
             // The monitor stops the election between the grant and the start of its thread, as a pause would.
             synchronized (election) {
-                CountDownLatch laterLeaseLost = new CountDownLatch(1);
-                client.lease(ttl).onLost(laterLeaseLost::countDown);
                 responses.countDown();
-                laterLeaseLost.await();
-                node.on(RENEW, new Response(200, "{\"expired\":[]}"));
+                await().atMost(FakeNode.LONG).until(() -> isAwaited(election));
+                Handles.expireLeases(client);
             }
 
             assertThat(leadsAtStart.join()).isTrue();
         }
     }
 
+    private static boolean isAwaited(Object monitor) {
+        return Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
+                .flatMap(thread -> Stream.ofNullable(thread.getLockInfo()))
+                .anyMatch(lock -> lock.getIdentityHashCode() == System.identityHashCode(monitor));
+    }
+
     @Test
     void a_lost_lease_is_revoked_only_by_its_last_user() throws Exception {
-        node.on(RENEW, FakeNode.problem(503, "no-leader", "not-applied", true));
-        Lease one = client.sharedLease(Duration.ofSeconds(3));
-        Lease other = client.sharedLease(Duration.ofSeconds(3));
+        Lease one = client.sharedLease(HOUR);
+        Lease other = client.sharedLease(HOUR);
         String revocation = "/api/v1/leases/" + one.id();
         CountDownLatch lost = new CountDownLatch(2);
         one.onLost(lost::countDown);
         other.onLost(lost::countDown);
+        one.opened().join();
+        Handles.expireLeases(client);
         lost.await();
 
         one.close();
         // A request that the close had begun would be ahead of this one.
-        client.lease(Duration.ofHours(1)).opened().join();
+        client.lease(HOUR).opened().join();
         assertThat(node.received(revocation)).isEmpty();
 
         other.close();

@@ -28,9 +28,7 @@ class MeasuredAcquisitionsTest {
             .on(LOCKS + "busy", new Response(200, "{\"held\":false,\"token\":42}"))
             .on(LOCKS + "secret", FakeNode.problem(403, "forbidden", "not-applied", false))
             .silentFor(LOCKS + "silent");
-    private final RaftClient client = RaftClient.builder()
-            .endpoints(List.of(node.url()))
-            .timeout(WAIT)
+    private final RaftClient client = FakeNode.settings(node.url())
             .onCall((took, outcome) -> outcomes.add(outcome))
             .build();
 

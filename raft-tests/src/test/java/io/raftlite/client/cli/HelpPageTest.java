@@ -34,7 +34,7 @@ class HelpPageTest {
                 false,
                 () -> false);
         return Stream.of(
-                        RaftClientCommand.commandLine(terminal, new FastPath())
+                        RaftClientCommand.commandLine(terminal, new FastPath(), client -> {})
                                 .setCaseInsensitiveEnumValuesAllowed(true),
                         NodeCommandLine.withHelp())
                 .flatMap(HelpPageTest::withSubcommands)
