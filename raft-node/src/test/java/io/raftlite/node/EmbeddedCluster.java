@@ -64,8 +64,14 @@ final class EmbeddedCluster implements AutoCloseable {
         this(Duration.ofMillis(500));
     }
 
-    /** Starts a cluster whose leader lasts longer on a busy machine, and which elects its first one later. */
-    EmbeddedCluster(Duration electionTimeout) throws IOException, NodeException {
+    /** Starts a cluster that A leads until the test hands the lead over. Nobody replaces a leader that is cut off. */
+    static EmbeddedCluster withStableLeader() throws IOException, NodeException {
+        EmbeddedCluster cluster = new EmbeddedCluster(StableLeader.ELECTION_TIMEOUT);
+        StableLeader.elect(cluster.nodes.get("A"));
+        return cluster;
+    }
+
+    private EmbeddedCluster(Duration electionTimeout) throws IOException, NodeException {
         Map<String, URI> members = new TreeMap<>();
         for (String id : List.of("A", "B", "C")) {
             members.put(id, URI.create("http://localhost:" + FreePorts.next()));
@@ -139,7 +145,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.values().forEach(RaftNode::close);
+        StableLeader.close(nodes.values());
         servers.forEach(Undertow::stop);
     }
 }

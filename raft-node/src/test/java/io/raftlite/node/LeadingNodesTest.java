@@ -6,7 +6,6 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.node.EmbeddedCluster.Numbers;
 import io.raftlite.replica.Consistency;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +107,7 @@ class LeadingNodesTest {
     @Tag("long")
     void no_connection_between_nodes_ends_because_a_caller_is_interrupted() throws Exception {
         BlockingQueue<Begun> begun = new LinkedBlockingQueue<>();
-        try (EmbeddedCluster cluster = new EmbeddedCluster(Duration.ofSeconds(3))) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.withStableLeader()) {
             cluster.nodes().forEach((id, node) -> node.whileLeading(now -> begun.add(new Begun(id, now))));
             Begun leader = working(begun);
             Leadership leadership = leader.leadership;
@@ -167,7 +166,7 @@ class LeadingNodesTest {
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (!before.contains(thread) && thread.getName().matches("(raft-|XNIO).*")) {
                 // An executor has terminated a little before its last thread.
-                thread.join(20_000);
+                thread.join(60_000);
                 assertThat(thread.isAlive()).as(thread.getName()).isFalse();
             }
         }

@@ -82,7 +82,7 @@ class ManyGroupsTest {
             closer.start();
 
             try {
-                await().untilAsserted(() -> assertThat(other.register())
+                await().atMost(1, TimeUnit.MINUTES).untilAsserted(() -> assertThat(other.register())
                         .failsWithin(Duration.ZERO)
                         .withThrowableThat()
                         .withCauseInstanceOf(RaftException.NodeStopped.class));

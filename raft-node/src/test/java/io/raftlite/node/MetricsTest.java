@@ -32,7 +32,7 @@ class MetricsTest {
 
     @Test
     void nodes_of_one_process_share_a_registry() throws Exception {
-        try (EmbeddedCluster cluster = new EmbeddedCluster()) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.withStableLeader()) {
             PrometheusRegistry registry = new PrometheusRegistry();
             for (RaftNode node : cluster.nodes().values()) {
                 registry.register(node.metrics());
@@ -62,7 +62,7 @@ class MetricsTest {
     /** Its lag would be the whole log, and the alert would blame its disk. */
     @Test
     void a_new_leader_reports_no_lag_of_a_member_that_is_dead() throws Exception {
-        try (EmbeddedCluster cluster = new EmbeddedCluster()) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.withStableLeader()) {
             for (RaftNode node : cluster.nodes().values()) {
                 node.ready().join();
             }

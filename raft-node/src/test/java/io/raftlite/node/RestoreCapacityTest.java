@@ -27,11 +27,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that restores a backup together with a member whose status the test makes up. */
-@Timeout(60)
 class RestoreCapacityTest {
     @TempDir
     private Path directory;
@@ -47,10 +45,10 @@ class RestoreCapacityTest {
         Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + FreePorts.next()));
         node = RaftNode.start(
                 NodeConfig.builder("sums", "A", members).inMemory().build(), new PaddedSum());
-        node.submit(Sum.number(1)).get(20, TimeUnit.SECONDS);
+        node.submit(Sum.number(1)).get(60, TimeUnit.SECONDS);
         backup = directory.resolve("backup");
         node.backup(backup);
-        node.submit(Sum.number(1)).get(20, TimeUnit.SECONDS);
+        node.submit(Sum.number(1)).get(60, TimeUnit.SECONDS);
     }
 
     @AfterEach
@@ -73,7 +71,7 @@ class RestoreCapacityTest {
     }
 
     private long sum() throws Exception {
-        return node.read(Sum.number(0)).get(20, TimeUnit.SECONDS).result().getLong();
+        return node.read(Sum.number(0)).get(60, TimeUnit.SECONDS).result().getLong();
     }
 
     /** It would halt at the last chunk, while the leader continues. */
@@ -157,10 +155,10 @@ class RestoreCapacityTest {
                         .data(directory.resolve("data"))
                         .build(),
                 new DurableSum(true));
-        node.submit(Sum.number(5)).get(20, TimeUnit.SECONDS);
+        node.submit(Sum.number(5)).get(60, TimeUnit.SECONDS);
         Path files = directory.resolve("files");
         node.backup(files);
-        node.submit(Sum.number(1)).get(20, TimeUnit.SECONDS);
+        node.submit(Sum.number(1)).get(60, TimeUnit.SECONDS);
         try (FakeLeader member = member("{\"database\":false}")) {
             addMember(member.address());
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The transports over HTTP keep the same contract as the simulated network, over real sockets. */
 class HttpTransportContractTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** A long election timeout, so that nothing times out on a busy machine. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
 

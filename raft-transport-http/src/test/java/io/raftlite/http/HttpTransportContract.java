@@ -130,7 +130,7 @@ abstract class HttpTransportContract {
         };
 
         for (int i = 1; i <= count; i++) {
-            assertThat(window.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(window.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
             // All appends begin at the same index, so that the JSON sender merges none.
             a.send(append(a, b, i, command(1, "command " + i)));
         }

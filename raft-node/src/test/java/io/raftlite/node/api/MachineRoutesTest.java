@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.StableLeader;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.CommandFrames;
@@ -49,14 +50,14 @@ class MachineRoutesTest {
             members.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         for (String id : members.keySet()) {
-            // Only A ever leads, however busy this machine is.
+
             NodeConfig config = NodeConfig.builder("ledgers", id, members)
                     .inMemory()
-                    .priority(id.equals("A") ? 100 : 0)
-                    .electionTimeout(Duration.ofSeconds(2))
+                    .electionTimeout(StableLeader.ELECTION_TIMEOUT)
                     .build();
             nodes.add(RaftNode.start(config, new Ledger()));
         }
+        StableLeader.elect(nodes.get(0));
         for (RaftNode node : nodes) {
             node.await(status -> !status.leader().isNone() && status.appliedIndex() > 0, LIMIT)
                     .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -67,7 +68,7 @@ class MachineRoutesTest {
 
     @AfterAll
     static void stop() {
-        nodes.forEach(RaftNode::close);
+        StableLeader.close(nodes);
     }
 
     private static HttpResponse<byte[]> send(RaftNode node, String path, byte[] body, String... headers)

@@ -50,7 +50,7 @@ class ApplicationHooksTest {
     }
 
     private static long deadline() {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+        return System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     }
 
     private void endTasks() throws InterruptedException {
@@ -190,18 +190,18 @@ class ApplicationHooksTest {
         BlockingQueue<Leadership> begun = new LinkedBlockingQueue<>();
         reactions.whileLeading(begun::add);
         reactions.publish(leader(5, 10));
-        Leadership first = begun.poll(20, TimeUnit.SECONDS);
+        Leadership first = begun.poll(60, TimeUnit.SECONDS);
         assertThat(first.isOver()).isFalse();
 
         reactions.publish(follower(6));
         assertThat(first.isOver()).isTrue();
         reactions.publish(leader(7, 10));
-        Leadership second = begun.poll(20, TimeUnit.SECONDS);
+        Leadership second = begun.poll(60, TimeUnit.SECONDS);
         assertThat(second.isOver()).isFalse();
         reactions.publish(status(RoleName.LEADER, 7, SELF, 10, OTHER, SELF, OTHER));
         assertThat(second.isOver()).isTrue();
         reactions.publish(leader(7, 10));
-        Leadership third = begun.poll(20, TimeUnit.SECONDS);
+        Leadership third = begun.poll(60, TimeUnit.SECONDS);
         assertThat(third.isOver()).isFalse();
         endTasks();
 

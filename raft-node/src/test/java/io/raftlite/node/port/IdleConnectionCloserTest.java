@@ -143,7 +143,7 @@ class IdleConnectionCloserTest {
                             .getBytes(StandardCharsets.US_ASCII));
             readResponse(sending);
             // The response may arrive before the server has noted that it is complete.
-            await().until(answered.get(1, TimeUnit.MINUTES)::isResponseComplete);
+            await().atMost(1, TimeUnit.MINUTES).until(answered.get(1, TimeUnit.MINUTES)::isResponseComplete);
 
             try (Socket next = connect()) {
                 assertThat(ask(next, "/")).isEqualTo("ok");

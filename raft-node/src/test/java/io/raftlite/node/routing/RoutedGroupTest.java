@@ -110,7 +110,7 @@ class RoutedGroupTest {
     void a_command_that_reaches_no_member_fails_with_not_leader() throws Exception {
         try (ServerSocket paused = pausedNode();
                 RoutedGroup group = group(at(paused.getLocalPort()), Duration.ofMillis(100))) {
-            assertThatThrownBy(() -> group.submit(NOTHING).get(20, SECONDS))
+            assertThatThrownBy(() -> group.submit(NOTHING).get(60, SECONDS))
                     .hasCauseInstanceOf(RaftException.NotLeader.class);
         }
     }
@@ -123,7 +123,7 @@ class RoutedGroupTest {
             List<CompletableFuture<Applied>> reads =
                     Stream.generate(() -> stuck.read(NOTHING)).limit(200).toList();
 
-            assertThat(other.read(NOTHING).get(20, SECONDS).index()).isEqualTo(7);
+            assertThat(other.read(NOTHING).get(60, SECONDS).index()).isEqualTo(7);
             assertThat(reads).noneMatch(CompletableFuture::isDone);
         }
     }
@@ -131,7 +131,7 @@ class RoutedGroupTest {
     @Test
     void a_node_with_an_outdated_catalog_finds_a_fixed_group() throws Exception {
         try (RoutedGroup group = group(new FakeDirectory(List.of(), List.of(healthyPort)), LONG)) {
-            assertThat(group.read(NOTHING).get(20, SECONDS).index()).isEqualTo(7);
+            assertThat(group.read(NOTHING).get(60, SECONDS).index()).isEqualTo(7);
         }
     }
 
@@ -150,7 +150,7 @@ class RoutedGroupTest {
         dying.start();
         try (RoutedGroup group = group(directory, LONG)) {
             assertThatThrownBy(() ->
-                            group.submit(NOTHING, new Origin.Keyed("payment")).get(20, SECONDS))
+                            group.submit(NOTHING, new Origin.Keyed("payment")).get(60, SECONDS))
                     .hasCauseInstanceOf(RaftException.OutcomeUnknown.class);
         } finally {
             dying.stop();

@@ -11,6 +11,7 @@ import com.google.gson.JsonParser;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.StableLeader;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.api.NodeApi;
 import io.raftlite.node.cli.Flags;
@@ -109,6 +110,7 @@ class AccessTest {
         follower = KeyValueNode.start(Flags.config(flags));
         application = RaftNode.start(
                 Flags.config(flags("C", FreePorts.next(), 0)), Machines.named("C"), AccessTest::withPage);
+        StableLeader.elect(leader);
         for (RaftNode node : List.of(leader, follower, application)) {
             node.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
@@ -125,10 +127,9 @@ class AccessTest {
                 "tokens",
                 file.toString(),
                 "heartbeat",
-                "20ms",
-                "election-timeout",
-                "3s"));
+                "20ms"));
         if (peer != 0) {
+            flags.put("election-timeout", StableLeader.ELECTION_TIMEOUT_FLAG);
             flags.put("peers", "http://localhost:" + peer);
         }
         return flags;
@@ -189,9 +190,7 @@ class AccessTest {
 
     @AfterAll
     static void stop() {
-        for (RaftNode node : List.of(follower, leader, application)) {
-            node.close();
-        }
+        StableLeader.close(List.of(follower, leader, application));
     }
 
     /** @param who the name of a token, or nothing */

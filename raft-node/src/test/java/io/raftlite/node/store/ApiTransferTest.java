@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.MembershipView;
+import io.raftlite.node.cli.Flags;
 import io.raftlite.node.http.ApiDispatcher;
 import io.raftlite.node.route.ApiResponse;
 import io.raftlite.node.route.MemoryBudgets;
@@ -15,7 +16,6 @@ import io.undertow.Undertow;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,33 +23,21 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups and restores with a slow client. */
 class ApiTransferTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long HUGE_BYTES = 1L << 40;
-
-    private static void awaitLeader(RaftNode node) throws Exception {
-        node.await(status -> !status.leader().isNone(), LIMIT).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    }
 
     @Test
     void a_follower_that_must_not_forward_points_to_the_leader_before_the_backup_comes() throws Exception {
-        int portA = FreePorts.next();
-        int portB = FreePorts.next();
-        try (RaftNode leader = OneNode.startOneOfTwo("A", portA, portB, "100");
-                RaftNode follower = OneNode.startOneOfTwo("B", portB, portA, "0")) {
-            awaitLeader(leader);
-            awaitLeader(follower);
-
+        try (TwoNodes nodes = TwoNodes.start()) {
             try (RawRequest restore = new RawRequest(
-                    follower.config().port(), "POST /api/v1/restore?force=true&forward=false", HUGE_BYTES)) {
+                    nodes.follower().config().port(), "POST /api/v1/restore?force=true&forward=false", HUGE_BYTES)) {
                 assertThat(restore.head())
                         .startsWith("HTTP/1.1 307 ")
-                        .contains("\r\nLocation: " + leader.config().advertise()
+                        .contains("\r\nLocation: " + nodes.leader().config().advertise()
                                 + "/api/v1/restore?force=true&forward=false\r\n");
             }
         }
@@ -57,7 +45,15 @@ class ApiTransferTest {
 
     @Test
     void a_node_without_a_leader_says_so_before_the_backup_comes() throws Exception {
-        try (RaftNode alone = OneNode.startOneOfTwo("A", FreePorts.next(), OneNode.closedPort(), "100");
+        try (RaftNode alone = KeyValueNode.start(Flags.config(
+                        "id",
+                        "A",
+                        "port",
+                        "" + FreePorts.next(),
+                        "peers",
+                        "http://localhost:" + OneNode.closedPort(),
+                        "in-memory",
+                        "true"));
                 RawRequest restore = new RawRequest(alone.config().port(), "POST /api/v1/restore", HUGE_BYTES)) {
             assertThat(restore.head()).startsWith("HTTP/1.1 503 ").contains("\r\nX-Raft-Outcome: not-applied\r\n");
         }

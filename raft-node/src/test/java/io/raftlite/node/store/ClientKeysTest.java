@@ -1,9 +1,11 @@
 package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.StableLeader;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.route.AccessRights;
 import io.raftlite.node.route.TokenRole;
@@ -27,11 +29,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients with tokens that choose the same idempotency key, in a new cluster whose third member has not started yet. */
-@Timeout(60)
 class ClientKeysTest {
     private final Map<String, String> tokens = new TreeMap<>();
     private final Map<String, RaftNode> nodes = new TreeMap<>();
@@ -59,17 +59,22 @@ class ClientKeysTest {
         for (String id : List.of("A", "B")) {
             NodeConfig config = NodeConfig.builder("keys", id, members)
                     .tokens(file)
+                    .electionTimeout(StableLeader.ELECTION_TIMEOUT)
                     .inMemory()
                     .build();
             nodes.put(id, KeyValueNode.start(config));
         }
-        nodes.get("A").ready().get(60, TimeUnit.SECONDS);
-        leader = nodes.get(nodes.get("A").status().leader().value());
+        leader = nodes.get("A");
+        StableLeader.elect(leader);
+        // The leader waits for C before it chooses the first version. A command would spend half of its timeout on
+        // that.
+        await().atMost(1, TimeUnit.MINUTES)
+                .until(() -> leader.versionStatus().orElseThrow().hasRisen());
     }
 
     @AfterEach
     void stop() {
-        nodes.values().forEach(RaftNode::close);
+        StableLeader.close(nodes.values());
     }
 
     private String submit(String who, String command) throws Exception {

@@ -3,9 +3,9 @@ package io.raftlite.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.StableLeader;
 import io.raftlite.node.route.ApiRequest;
 import io.raftlite.node.route.ApiResponse;
-import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,19 +38,14 @@ class ConditionalRequestsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        int portA = FreePorts.next();
-        int portB = FreePorts.next();
-        leader = OneNode.startOneOfTwo("A", portA, portB, "100", "election-timeout", "2s");
-        follower = OneNode.startOneOfTwo("B", portB, portA, "0", "election-timeout", "2s");
-        for (RaftNode node : List.of(leader, follower)) {
-            node.await(status -> !status.leader().isNone(), LIMIT).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-        }
+        TwoNodes nodes = TwoNodes.start();
+        leader = nodes.leader();
+        follower = nodes.follower();
     }
 
     @AfterAll
     static void stop() {
-        follower.close();
-        leader.close();
+        StableLeader.close(List.of(leader, follower));
     }
 
     private HttpResponse<String> send(RaftNode node, String method, String key, String body, String... headers)

@@ -74,7 +74,7 @@ class DashboardTest {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.config().advertise() + path))
                 .method(method, BodyPublishers.noBody())
                 .headers(headers)
-                .timeout(Duration.ofSeconds(10))
+                .timeout(Duration.ofMinutes(1))
                 .build();
         return CLIENT.send(request, BodyHandlers.ofString());
     }

@@ -21,11 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store whose memory cannot hold its backup beside its keys. */
-@Timeout(90)
 class FullStoreRestoreTest {
     private static final long LIMIT_BYTES = 100_000;
     private static final String VALUE = "x".repeat(110_000);

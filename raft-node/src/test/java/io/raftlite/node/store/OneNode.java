@@ -21,7 +21,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -146,28 +145,6 @@ public final class OneNode implements AutoCloseable {
     private static OneNode lead(RaftNode node, StoreMachine machine) throws Exception {
         node.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         return new OneNode(node, machine);
-    }
-
-    /**
-     * Starts a node of a cluster of two in memory.
-     *
-     * @param priority 0 for a node that never leads, however busy this machine is
-     * @param more further flags with their values
-     */
-    static RaftNode startOneOfTwo(String id, int port, int peer, String priority, String... more) throws Exception {
-        List<String> flags = new ArrayList<>(List.of(
-                "id",
-                id,
-                "port",
-                "" + port,
-                "peers",
-                "http://localhost:" + peer,
-                "in-memory",
-                "true",
-                "priority",
-                priority));
-        flags.addAll(List.of(more));
-        return KeyValueNode.start(Flags.config(flags.toArray(String[]::new)));
     }
 
     /**

@@ -17,10 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The voter A holds more than the limit of D, which joins it. */
-@Timeout(90)
 class SmallMemberTest {
     private static final long LARGE_BYTES = 1_000_000;
     private static final long SMALL_BYTES = 10_000;

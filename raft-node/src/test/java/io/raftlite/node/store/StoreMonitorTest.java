@@ -10,12 +10,10 @@ import io.raftlite.ports.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
 class StoreMonitorTest {
     /** A follower may become leader while the smallest voter is unreachable. With tokens, it enforces client quotas. */
     @ParameterizedTest

@@ -8,6 +8,7 @@ import io.raftlite.Status;
 import io.raftlite.node.Handover;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.StableLeader;
 import io.raftlite.node.cli.Flags;
 import io.raftlite.ports.FreePorts;
 import java.net.http.HttpClient;
@@ -24,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,21 +39,23 @@ class WatchInClusterTest {
 
     private final Map<String, RaftNode> nodes = new TreeMap<>();
 
-    @BeforeEach
-    void start() throws Exception {
+    private void start(String electionTimeout) throws Exception {
         Map<String, Integer> ports = new TreeMap<>();
         for (String id : List.of("A", "B", "C")) {
             ports.put(id, FreePorts.next());
         }
         for (String id : ports.keySet()) {
-            nodes.put(id, KeyValueNode.start(config(id, ports)));
+            nodes.put(id, KeyValueNode.start(config(id, ports, electionTimeout)));
+        }
+        if (electionTimeout.equals(StableLeader.ELECTION_TIMEOUT_FLAG)) {
+            StableLeader.elect(nodes.get("A"));
         }
         for (RaftNode node : nodes.values()) {
             node.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
-    private static NodeConfig config(String id, Map<String, Integer> ports) throws Exception {
+    private static NodeConfig config(String id, Map<String, Integer> ports, String electionTimeout) throws Exception {
         String peers = ports.entrySet().stream()
                 .filter(peer -> !peer.getKey().equals(id))
                 .map(peer -> peer.getKey() + "=http://localhost:" + peer.getValue())
@@ -70,12 +72,12 @@ class WatchInClusterTest {
                 "heartbeat",
                 "20ms",
                 "election-timeout",
-                "1s");
+                electionTimeout);
     }
 
     @AfterEach
     void stop() {
-        nodes.values().forEach(RaftNode::close);
+        StableLeader.close(nodes.values());
     }
 
     private RaftNode leader() throws Exception {
@@ -107,6 +109,7 @@ class WatchInClusterTest {
     @Test
     @Tag("long")
     void a_client_continues_at_another_member_when_its_own_has_gone() throws Exception {
+        start("1s");
         RaftNode leader = leader();
         String lastId;
         try (WatchStream watch = WatchStream.open(leader.config().advertise(), "?prefix=a")) {
@@ -132,6 +135,7 @@ class WatchInClusterTest {
 
     @Test
     void a_watch_at_a_follower_goes_on_while_leadership_moves() throws Exception {
+        start(StableLeader.ELECTION_TIMEOUT_FLAG);
         RaftNode leader = leader();
         RaftNode follower = nodes.values().stream()
                 .filter(node -> node != leader)
@@ -149,6 +153,7 @@ class WatchInClusterTest {
     @Test
     @Tag("long")
     void a_member_without_a_leader_reports_what_it_knows_but_not_what_is_now() throws Exception {
+        start("1s");
         submit("SET a=1");
         RaftNode left = leader();
         for (RaftNode node : nodes.values()) {
@@ -171,6 +176,7 @@ class WatchInClusterTest {
     @Test
     @Tag("long")
     void a_removed_voter_closes_the_connection_after_any_response() throws Exception {
+        start("1s");
         RaftNode leader = leader();
         RaftNode removed = nodes.values().stream()
                 .filter(node -> node != leader)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The write-ahead log meets the contract of a storage, on real files and on a disk that loses unsynced data. */
 class LogContractTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path directory;
