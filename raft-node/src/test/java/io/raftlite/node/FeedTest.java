@@ -78,7 +78,7 @@ class FeedTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new EmbeddedCluster();
+        cluster = EmbeddedCluster.withStableLeader();
         for (RaftNode node : cluster.nodes().values()) {
             node.ready().get();
         }

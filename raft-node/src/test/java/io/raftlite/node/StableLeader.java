@@ -1,7 +1,6 @@
 package io.raftlite.node;
 
-import static org.awaitility.Awaitility.await;
-
+import io.raftlite.Status;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.replica.Replica;
 import java.time.Duration;
@@ -22,14 +21,30 @@ public final class StableLeader {
 
     private StableLeader() {}
 
-    /** Elects a node without waiting for its timeout. It cannot campaign before its cluster is founded. */
+    /**
+     * Elects a node without waiting for its timeout. An election may fail, as before the cluster is founded. Each one gets twice as long as
+     * the last, because a new election discards the responses to the last.
+     */
     public static void elect(RaftNode node) {
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> {
-                    call(node, Replica::campaign);
-                    return node.status().isLeader();
-                });
+        for (Duration wait = Duration.ofMillis(10); wait.compareTo(ELECTION_TIMEOUT) < 0; wait = wait.multipliedBy(2)) {
+            call(node, StableLeader::campaignAnew);
+            if (node.await(Status::isLeader, wait).join().isLeader()) {
+                return;
+            }
+        }
+        throw new AssertionError("not elected: " + node.served().obstacle() + "; " + node.status());
+    }
+
+    private static void campaignAnew(Replica replica) {
+        if (replica.status().role() == Status.RoleName.CANDIDATE) {
+            stepDown(replica);
+        }
+        replica.campaign();
+    }
+
+    private static void stepDown(Replica replica) {
+        replica.holdBack(/* elections= */ true, /* reads= */ true);
+        replica.holdBack(/* elections= */ false, /* reads= */ false);
     }
 
     /** Closes a cluster. Its leader is the last, and steps down first, or it would wait two election timeouts for a successor. */
@@ -39,7 +54,7 @@ public final class StableLeader {
                 .toList();
         nodes.stream().filter(node -> !leaders.contains(node)).forEach(RaftNode::close);
         for (RaftNode leader : leaders) {
-            call(leader, replica -> replica.holdBack(/* elections= */ true, /* reads= */ true));
+            call(leader, StableLeader::stepDown);
             leader.await(status -> !status.isLeader(), Duration.ofMinutes(1)).join();
             leader.close();
         }

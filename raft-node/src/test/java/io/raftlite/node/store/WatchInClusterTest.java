@@ -205,6 +205,7 @@ class WatchInClusterTest {
     @ValueSource(booleans = {false, true})
     @Tag("long")
     void a_removed_member_closes_the_connection_of_a_watch_that_it_refuses(boolean isLearner) throws Exception {
+        start("1s");
         RaftNode leader = leader();
         RaftNode removed = nodes.values().stream()
                 .filter(node -> node != leader)
