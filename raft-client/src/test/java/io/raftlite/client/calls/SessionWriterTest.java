@@ -48,8 +48,7 @@ class SessionWriterTest {
     }
 
     private RaftClient client(Duration timeout, Duration attemptTimeout, URI... endpoints) {
-        return RaftClient.builder()
-                .endpoints(List.of(endpoints))
+        return FakeNode.settings(endpoints)
                 .timeout(timeout)
                 .attemptTimeout(attemptTimeout)
                 .onSessionExpired(expired::add)
@@ -62,7 +61,7 @@ class SessionWriterTest {
 
     /** Returns a client that gives up no node that responds, however slow this machine is. */
     private RaftClient client(URI... endpoints) {
-        return client(Duration.ofSeconds(20), endpoints);
+        return client(FakeNode.LONG, endpoints);
     }
 
     private static FakeNode.Response opened(long session) {
@@ -198,7 +197,7 @@ class SessionWriterTest {
     @Test
     void closing_leaves_unknown_what_was_sent() throws Exception {
         first.silentFor("/submit");
-        RaftClient client = RaftClient.connect(List.of(first.url()));
+        RaftClient client = FakeNode.connect(first.url());
         CompletableFuture<Applied> sent = client.submit("INCR n");
         first.awaitSilenced();
 
@@ -303,7 +302,9 @@ class SessionWriterTest {
             assertThatThrownBy(client.submit("INCR n")::join).hasCauseInstanceOf(RaftClientException.class);
         }
 
-        assertThat(first.received("/submit").size()).isBetween(1, 50);
+        // After a stall, the time may be over when the first session is open.
+        assertThat(first.received("/api/v1/sessions")).isNotEmpty();
+        assertThat(first.received("/submit")).hasSizeLessThanOrEqualTo(50);
     }
 
     @Test
@@ -437,7 +438,7 @@ class SessionWriterTest {
     void many_threads_share_a_session_and_no_number_is_used_twice() {
         first.on("/submit", ok("OK", 7, 2));
 
-        try (RaftClient client = RaftClient.connect(List.of(first.url()))) {
+        try (RaftClient client = FakeNode.connect(first.url())) {
             CompletableFuture.allOf(IntStream.range(0, 200)
                             .parallel()
                             .mapToObj(n -> client.submit("INCR n"))
