@@ -64,6 +64,28 @@ class HistoryBudgetTest {
     }
 
     @Test
+    void a_large_value_on_an_open_page_takes_at_most_half_of_the_limit_from_the_others() {
+        List<ChangeHistory> all = histories(2);
+        all.get(0).changed(1, "k", Content.of("v".repeat(LIMIT_BYTES)));
+        all.get(0).applied(1);
+
+        write(all.get(1), 3_000);
+
+        assertThat(all.get(1).oldest()).isZero();
+    }
+
+    @Test
+    void stopped_stores_no_longer_make_the_pages_small() {
+        int usualBytes = budget.pageBytes();
+        List<ChangeHistory> all = histories(100);
+        assertThat(budget.pageBytes()).isLessThan(usualBytes);
+
+        all.forEach(ChangeHistory::release);
+
+        assertThat(budget.pageBytes()).isEqualTo(usualBytes);
+    }
+
+    @Test
     void a_stopped_store_leaves_its_share_to_the_others() {
         List<ChangeHistory> all = histories(2);
         write(all.get(0), 10_000);

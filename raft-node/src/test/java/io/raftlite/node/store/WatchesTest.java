@@ -98,6 +98,18 @@ class WatchesTest {
     }
 
     @Test
+    void a_wait_that_has_ended_leaves_no_topic_behind() throws Exception {
+        WatchTopics topics =
+                (WatchTopics) assertThat(watches).extracting("topics").actual();
+        CompletableFuture<Long> deleted = watches.waits().whenDeleted("a", submit("SET a=1"), Duration.ofHours(1));
+        Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !topics.isEmpty());
+
+        deleted.cancel(false);
+
+        Awaitility.await().atMost(60, TimeUnit.SECONDS).until(topics::isEmpty);
+    }
+
+    @Test
     void a_waiter_is_woken_when_the_history_no_longer_shows_the_deletion() throws Exception {
         long set = submit("SET a=1");
         CompletableFuture<Long> waiting = watches.waits().whenDeleted("a", set, Duration.ofHours(1));
