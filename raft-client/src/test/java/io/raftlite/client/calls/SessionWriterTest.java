@@ -17,14 +17,17 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.SessionWindow;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -332,6 +335,25 @@ class SessionWriterTest {
         }
 
         assertThat(places(first)).containsExactly("12/1/0");
+    }
+
+    @Test
+    void write_gets_a_session_after_a_failed_opening_and_learns_its_cluster() {
+        Queue<CompletableFuture<NodeResponse>> responses = new ArrayDeque<>(List.of(
+                CompletableFuture.failedFuture(new Unavailable("no leader", "no-leader", "")),
+                CompletableFuture.completedFuture(new NodeResponse(first.url(), 200, "", "{\"session\":12}")),
+                CompletableFuture.completedFuture(new NodeResponse(first.url(), 200, "", "{}"))));
+        BoundedSendQueue.Sender cluster = (request, deadline) -> {
+            request.incarnation().orElseThrow().update("a b");
+            return responses.remove();
+        };
+        SessionWriter writer =
+                new SessionWriter(cluster, (pause, task) -> {}, () -> 0, Duration.ofDays(1), Duration.ZERO, id -> {});
+        KnownIncarnation ofWrite = new KnownIncarnation();
+
+        assertThat(writer.send(ClientRequest.command("INCR n").of(ofWrite))).isCompleted();
+
+        assertThat(ofWrite.disks()).isEqualTo("a b");
     }
 
     @Test
