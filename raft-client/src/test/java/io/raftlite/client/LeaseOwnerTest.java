@@ -1,9 +1,11 @@
 package io.raftlite.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.recipes.Lock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +33,11 @@ class LeaseOwnerTest {
 
     @Test
     void a_lease_without_a_holder_passes_to_the_next_handle() {
-        for (int i = 0; i < 10; i++) {
+        node.on("/groups/jobs/api/v1/locks", new Response(200, "{\"held\":true,\"token\":41}"));
+
+        for (int i = 0; i < 5; i++) {
             try (RaftClient handle = client.group("jobs")) {
-                open(handle).close();
+                Lock.acquire(handle, "a", TTL, TTL).close();
             }
         }
 
@@ -82,6 +86,25 @@ class LeaseOwnerTest {
         node.awaitSilenced();
 
         assertThat(open(client.group("jobs")).id()).isNotEqualTo(lease.id());
+    }
+
+    @Test
+    void a_lease_that_is_revoked_while_its_handle_closes_does_not_pass_to_the_next() {
+        RaftClient first = client.group("jobs");
+        Lease revoked = open(first);
+        // This is the first step of the close of a handle.
+        first.cluster.leader().close();
+
+        revoked.close();
+
+        assertThat(open(client.group("jobs")).id()).isNotEqualTo(revoked.id());
+    }
+
+    @Test
+    void a_client_opens_no_lease_once_the_exit_has_begun() {
+        client.end(Optional.empty());
+
+        assertThatThrownBy(() -> client.lease(TTL)).hasMessageContaining("closed");
     }
 
     @Test

@@ -6,7 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
+import io.raftlite.client.recipes.Permit;
+import io.raftlite.client.recipes.ReadWriteLock;
+import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -63,6 +68,27 @@ class LockHoldersTest {
         assertThat(lock.isHeld()).isFalse();
         assertThat(other.isAlive()).isTrue();
         assertThat(node.received("/submit").get(0).body()).contains("GET jobs/00000000000000000041");
+    }
+
+    /** The record of a hold is static, so it would keep the thread and the client in memory forever. */
+    @Test
+    void a_hold_is_recorded_until_it_is_closed_or_lost() throws ReflectiveOperationException {
+        node.on("/api/v1/kv", new Response(200, "{\"items\":[]}"))
+                .on("/api/v1/txn", new Response(200, "{\"success\":true,\"results\":[],\"index\":50}"));
+        Field field = Class.forName("io.raftlite.client.recipes.Acquisition").getDeclaredField("HELD");
+        field.setAccessible(true);
+        Map<?, ?> all = (Map<?, ?>) field.get(null);
+        Lock lock = Lock.acquire(client, "recorded/closed", WAIT, TTL);
+        Lock.acquire(client, "recorded/lost", WAIT, TTL);
+        Permit reading = ReadWriteLock.read(client, "recorded/read", WAIT);
+        assertThat(all.keySet().toString()).contains("recorded/closed", "recorded/lost", "recorded/read");
+
+        lock.close();
+        reading.close();
+        assertThat(lock.isHeld()).isFalse();
+        client.close();
+
+        await().atMost(WAIT).until(() -> !all.keySet().toString().contains("recorded/"));
     }
 
     @Test

@@ -1,0 +1,135 @@
+package io.raftlite.client.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.client.FakeNode;
+import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Lease;
+import io.raftlite.client.Place;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException.InvalidCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A candidate campaigns until it is closed, and each campaign ends its lease. */
+class CampaignsTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final String LEASES = "/api/v1/leases";
+    private static final String LOCKS = "/api/v1/locks/";
+    private static final Response HELD = new Response(200, "{\"held\":true,\"token\":41}");
+
+    private final BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
+    private final FakeNode node = new FakeNode()
+            .on(LEASES, new Response(200, "{\"lease\":\"x\",\"index\":4}"))
+            .on(LOCKS, HELD);
+    private final RaftClient client = RaftClient.builder()
+            .endpoints(List.of(node.url()))
+            .timeout(WAIT)
+            .attemptTimeout(WAIT)
+            .onCall((took, outcome) -> outcomes.add(outcome))
+            .build();
+
+    @AfterEach
+    void close() {
+        client.close();
+        node.close();
+    }
+
+    private LeaderElection candidate(String name, LeaderElection.Task task) {
+        return new LeaderElection(client, name, "host 7", task, DAY);
+    }
+
+    private void awaitEndOfLease() {
+        await().atMost(WAIT).until(() -> !node.received(LEASES + "/").isEmpty());
+    }
+
+    @Test
+    void a_leader_whose_task_has_returned_waits_as_a_candidate_and_a_closed_one_does_not() throws Exception {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        LeaderElection closed = candidate("closed", token -> {
+            begun.complete(null);
+            new CompletableFuture<Void>().get();
+        });
+        begun.get();
+        closed.close();
+        node.on(LOCKS, HELD, new Response(-1, ""));
+
+        try (LeaderElection open = candidate("open", token -> {})) {
+            // A second campaign of the closed candidate would begin before this one.
+            node.awaitSilenced();
+
+            assertThat(node.received(LOCKS + "open")).hasSizeGreaterThan(1);
+            assertThat(open.isLeading()).isFalse();
+            assertThat(node.received(LOCKS + "closed")).hasSize(1);
+        }
+    }
+
+    @Test
+    void a_candidate_that_is_closed_while_it_waits_ends_its_lease() throws Exception {
+        node.silentFor(LOCKS);
+        LeaderElection election = candidate("jobs", token -> {});
+        node.awaitSilenced();
+
+        election.close();
+
+        awaitEndOfLease();
+    }
+
+    @Test
+    void a_campaign_that_the_cluster_refuses_ends_its_lease() {
+        node.on(LOCKS, FakeNode.problem(403, "forbidden", "not-applied", false));
+
+        try (LeaderElection election = candidate("jobs", token -> {})) {
+            awaitEndOfLease();
+
+            assertThat(election.isLeading()).isFalse();
+        }
+    }
+
+    @Test
+    void a_campaign_that_the_client_refuses_ends_its_lease() {
+        assertThatThrownBy(() -> candidate("..", token -> {})).isInstanceOf(InvalidCommand.class);
+
+        awaitEndOfLease();
+    }
+
+    @Test
+    void a_candidate_outlasts_a_time_in_which_its_client_has_too_many_waiters() throws Exception {
+        CompletableFuture<Void> isFull = new CompletableFuture<>();
+        BlockingQueue<Long> terms = new LinkedBlockingQueue<>();
+        LeaderElection.Task task = token -> {
+            terms.add(token);
+            isFull.get();
+        };
+        try (FakeNode silent = new FakeNode().silentFor(LEASES);
+                RaftClient stalled = RaftClient.builder()
+                        .endpoints(List.of(silent.url()))
+                        .timeout(DAY)
+                        .build();
+                LeaderElection election = candidate("jobs", task)) {
+            terms.take();
+            // The places of a lease that is not open send no requests.
+            Lease opening = stalled.lease(DAY);
+            List<Place> waiters = Stream.generate(() -> client.takePlace("other", "", opening, DAY))
+                    .limit(1_000)
+                    .toList();
+            isFull.complete(null);
+            assertThat(outcomes.poll(1, TimeUnit.MINUTES)).isEqualTo("overloaded");
+            assertThat(election.isLeading()).isFalse();
+
+            waiters.forEach(Place::close);
+
+            assertThat(terms.poll(1, TimeUnit.MINUTES)).isNotNull();
+        }
+    }
+}
