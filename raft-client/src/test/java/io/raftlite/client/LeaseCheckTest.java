@@ -6,7 +6,6 @@ import io.raftlite.client.FakeNode.Response;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -39,7 +38,7 @@ class LeaseCheckTest {
         try (FakeNode node = new FakeNode()
                         .on(PATH, new Response(200, "{\"lease\":\"x\",\"index\":4}"))
                         .silentFor(PATH + "/renew");
-                RaftClient client = RaftClient.connect(List.of(node.url()))) {
+                RaftClient client = FakeNode.connect(node.url())) {
             Field shared = LeaseRenewer.class.getDeclaredField("shared");
             shared.setAccessible(true);
             ShortOfMemory failing = new ShortOfMemory();

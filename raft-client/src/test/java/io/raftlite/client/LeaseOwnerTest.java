@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.recipes.Lock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +18,7 @@ class LeaseOwnerTest {
     private static final Duration TTL = Duration.ofHours(1);
 
     private final FakeNode node = new FakeNode().on(LEASES, new Response(200, "{\"lease\":\"x\",\"index\":4}"));
-    private final RaftClient client = RaftClient.connect(List.of(node.url()));
+    private final RaftClient client = FakeNode.connect(node.url());
 
     @AfterEach
     void close() {

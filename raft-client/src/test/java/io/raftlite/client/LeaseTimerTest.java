@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode.Response;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,11 +20,8 @@ class LeaseTimerTest {
     private final FakeNode node = new FakeNode()
             .on(LEASES, new Response(200, "{\"lease\":\"x\",\"index\":4}"))
             .on(RENEW, RENEWED);
-    private final RaftClient client = RaftClient.builder()
-            .endpoints(List.of(node.url()))
-            .timeout(Duration.ofDays(20))
-            .attemptTimeout(WAIT)
-            .build();
+    private final RaftClient client =
+            FakeNode.settings(node.url()).timeout(Duration.ofDays(20)).build();
 
     @AfterEach
     void close() {

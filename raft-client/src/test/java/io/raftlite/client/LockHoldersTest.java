@@ -10,7 +10,6 @@ import io.raftlite.client.recipes.Permit;
 import io.raftlite.client.recipes.ReadWriteLock;
 import java.lang.reflect.Field;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

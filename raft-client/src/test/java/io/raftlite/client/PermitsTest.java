@@ -35,11 +35,7 @@ class PermitsTest {
             .on("/submit", FakeNode.ok("", 50, 1))
             .serving("/api/v1/kv", request -> keys(request.pathAndQuery().contains("held-by")))
             .streaming(WATCH, List.of(events));
-    private final RaftClient client = RaftClient.builder()
-            .endpoints(List.of(node.url()))
-            .timeout(WAIT)
-            .attemptTimeout(WAIT)
-            .build();
+    private final RaftClient client = FakeNode.connect(node.url());
 
     private volatile Runnable onMove = () -> {};
 

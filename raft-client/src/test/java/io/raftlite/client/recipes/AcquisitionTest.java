@@ -24,7 +24,7 @@ class AcquisitionTest {
             .on("/api/v1/leases", new Response(200, "{\"lease\":\"x\",\"ttlMillis\":15000,\"index\":4}"))
             .on(LOCKS, FakeNode.problem(503, "no-leader", "unknown", true));
     private final RaftClient client =
-            RaftClient.builder().endpoints(List.of(node.url())).timeout(HOUR).build();
+            FakeNode.settings(node.url()).timeout(HOUR).build();
 
     @AfterEach
     void close() {

@@ -32,10 +32,7 @@ class CampaignsTest {
     private final FakeNode node = new FakeNode()
             .on(LEASES, new Response(200, "{\"lease\":\"x\",\"index\":4}"))
             .on(LOCKS, HELD);
-    private final RaftClient client = RaftClient.builder()
-            .endpoints(List.of(node.url()))
-            .timeout(WAIT)
-            .attemptTimeout(WAIT)
+    private final RaftClient client = FakeNode.settings(node.url())
             .onCall((took, outcome) -> outcomes.add(outcome))
             .build();
 
@@ -86,6 +83,19 @@ class CampaignsTest {
     }
 
     @Test
+    void a_task_that_closes_its_own_election_keeps_the_lease_until_it_returns() {
+        CompletableFuture<LeaderElection> own = new CompletableFuture<>();
+        CompletableFuture<Boolean> leadsAfterTheClose = new CompletableFuture<>();
+        own.complete(candidate("jobs", token -> {
+            own.get().close();
+            leadsAfterTheClose.complete(own.get().isLeading() && !Thread.interrupted());
+        }));
+
+        assertThat(leadsAfterTheClose).succeedsWithin(WAIT).isEqualTo(true);
+        awaitEndOfLease();
+    }
+
+    @Test
     void a_campaign_that_the_cluster_refuses_ends_its_lease() {
         node.on(LOCKS, FakeNode.problem(403, "forbidden", "not-applied", false));
 
@@ -112,10 +122,8 @@ class CampaignsTest {
             isFull.get();
         };
         try (FakeNode silent = new FakeNode().silentFor(LEASES);
-                RaftClient stalled = RaftClient.builder()
-                        .endpoints(List.of(silent.url()))
-                        .timeout(DAY)
-                        .build();
+                RaftClient stalled =
+                        FakeNode.settings(silent.url()).timeout(DAY).build();
                 LeaderElection election = candidate("jobs", task)) {
             terms.take();
             // The places of a lease that is not open send no requests.
