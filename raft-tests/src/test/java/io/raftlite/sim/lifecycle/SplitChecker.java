@@ -62,6 +62,9 @@ final class SplitChecker {
     /** When each copy was last seen quiescent. */
     private final Map<Copy, Long> quiescentNanos = new HashMap<>();
 
+    /** When each fixed group was last seen without running. Its program may fail to start it, and it then learns no proof. */
+    private final Map<Copy, Long> unstartedNanos = new HashMap<>();
+
     /** The survivors that must have found the old side alive, and whose recovery was not repeated since. */
     private final Set<LifecycleHost> held = new HashSet<>();
 
@@ -108,7 +111,13 @@ final class SplitChecker {
 
     /** Returns whether an old member is bound in all its groups. */
     boolean isBound(LifecycleHost host) {
-        return groups.stream().allMatch(group -> !group.committed.contains(host.id()) || isBound(host, group));
+        return groups.stream()
+                .filter(group -> group.committed.contains(host.id()))
+                .allMatch(group -> isBound(host, group) || isUnstarted(new Copy(host, group)));
+    }
+
+    private boolean isUnstarted(Copy fixed) {
+        return now() - unstartedNanos.getOrDefault(fixed, 0L) <= LEARNING_NANOS;
     }
 
     private boolean isBound(LifecycleHost host, GroupHistory group) {
@@ -183,6 +192,14 @@ final class SplitChecker {
     }
 
     private void bindIfConnected(Copy old) {
+        boolean isFixed =
+                !old.group.isRunTime && !old.group.equals(run.checker().root());
+        if (isFixed && !old.host.program().runs(old.group)) {
+            unstartedNanos.put(old, now());
+        }
+        if (isUnstarted(old)) {
+            return;
+        }
         boolean isAwake = now() - quiescentNanos.getOrDefault(old, 0L) > LEARNING_NANOS;
         for (LifecycleHost source : run.hosts()) {
             // A bound member calls the others, and a survivor only responds.

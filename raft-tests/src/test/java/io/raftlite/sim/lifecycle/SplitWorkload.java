@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import okhttp3.Headers;
 import okio.Buffer;
@@ -35,6 +36,7 @@ import okio.Buffer;
  */
 final class SplitWorkload extends ProcessHost {
     private static final long TIMEOUT_NANOS = 3 * SECOND;
+    private static final Pattern FORWARD = Pattern.compile("/forward/(\\w\\.invalid)");
     private static final Pattern ADDRESS = Pattern.compile("\"http://(\\w\\.invalid)");
 
     /** A request of the present call at one node, with all that the node has sent since. */
@@ -166,10 +168,20 @@ final class SplitWorkload extends ProcessHost {
     /** Returns a connection that records the attempts of the shipped client. */
     SimConnection connect(SimJvm opener, LifecycleHost node) {
         return new SimConnection(run, opener, node.id(), node) {
+            /** The client may ask this node to forward a request to an address that it cannot reach itself. */
+            private LifecycleHost asked = node;
+
+            @Override
+            protected void transmit(SimHttp.Message next) {
+                Matcher forward = FORWARD.matcher(next.target());
+                asked = forward.find() ? run.host(SimSockets.node(forward.group(1))) : node;
+                super.transmit(next);
+            }
+
             @Override
             protected long requestDelay() {
                 if (call != null && !opener.equals(script)) {
-                    attempts.add(new Attempt(this, call.apply(node), new Buffer()));
+                    attempts.add(new Attempt(this, call.apply(asked), new Buffer()));
                 }
                 return 0;
             }
