@@ -20,11 +20,12 @@ final class ClientMutants {
     static List<Mutant> all() {
         return List.of(
                 fault(
-                        "a close after a lost response says that nothing was done",
-                        "client/calls/LeaderRequest.java",
-                        "unknownReason.isEmpty() || error instanceof No",
-                        "unknownReason.isEmpty() || error instanceof No || error instanceof Unavailable",
-                        ONCE),
+                                "a close after a lost response says that nothing was done",
+                                "client/calls/LeaderRequest.java",
+                                "unknownReason.isEmpty() || error instanceof No",
+                                "unknownReason.isEmpty() || error instanceof No || error instanceof Unavailable",
+                                ONCE)
+                        .in("7+second"),
                 fault(
                         "the batches of a broken stream count as not sent",
                         "client/batch/BatchStream.java",
@@ -43,7 +44,7 @@ final class ClientMutants {
                                 " || !current.isConfirmed(nowNanos)",
                                 "",
                                 ORDER)
-                        .in("4+flood,ALL_ENDPOINTS,KILL,follower,flood"),
+                        .in("5+flood"),
                 fault(
                         "a renewal counts from its response",
                         "client/LeaseRenewer.java",
@@ -57,11 +58,12 @@ final class ClientMutants {
                         "state.isOpen()",
                         HELD),
                 fault(
-                        "a lease ends as late as in the cluster",
-                        "client/LeaseState.java",
-                        " - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());",
-                        ";",
-                        HELD),
+                                "a lease ends as late as in the cluster",
+                                "client/LeaseState.java",
+                                " - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());",
+                                ";",
+                                HELD)
+                        .in("12"),
                 fault(
                         "a lease is alive until the cluster refuses a renewal",
                         "client/LeaseState.java",
@@ -69,19 +71,21 @@ final class ClientMutants {
                         "boolean isPast = !isOpen && nowNanos - endNanos >= 0;",
                         HELD),
                 fault(
-                        "a late renewal brings a lost lease back",
-                        "client/LeaseState.java",
-                        "wasSeenOver |= isOpen && isPast;",
-                        "",
-                        HELD),
+                                "a late renewal brings a lost lease back",
+                                "client/LeaseState.java",
+                                "wasSeenOver |= isOpen && isPast;",
+                                "",
+                                HELD)
+                        .in("11"),
                 fault(
-                        "a renewal is acknowledged before it is committed",
-                        "node/store/RenewalCollector.java",
-                        "var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
-                        "batch.result.complete(new Applied(new io.raftlite.node.kv.Reply("
-                                + "io.raftlite.node.kv.Reply.Outcome.OK, \"\", 0).encode(), 0, 0));"
-                                + " var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
-                        HELD),
+                                "a renewal is acknowledged before it is committed",
+                                "node/store/RenewalCollector.java",
+                                "var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
+                                "batch.result.complete(new Applied(new io.raftlite.node.kv.Reply("
+                                        + "io.raftlite.node.kv.Reply.Outcome.OK, \"\", 0).encode(), 0, 0));"
+                                        + " var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
+                                HELD)
+                        .in("28"),
                 fault(
                         "leases expire by the clock of a node, not by the time in the log",
                         "node/kv/KeyValueMachine.java",
@@ -139,11 +143,12 @@ final class ClientMutants {
                         "found.keySet().stream()",
                         WATCHES),
                 fault(
-                        "the history hides the gap that a snapshot leaves",
-                        "node/store/ChangeHistory.java",
-                        "new Page(index, budget.nextPage()",
-                        "new Page(lastChange, budget.nextPage()",
-                        WATCHES),
+                                "the history hides the gap that a snapshot leaves",
+                                "node/store/ChangeHistory.java",
+                                "new Page(index, budget.nextPage()",
+                                "new Page(lastChange, budget.nextPage()",
+                                WATCHES)
+                        .in("25"),
                 fault(
                         "a resumed watch skips what was published while it was away",
                         "node/store/Watches.java",

@@ -3,6 +3,7 @@ package io.raftlite.sim.client;
 import static io.raftlite.sim.jvm.SimRun.SECOND;
 
 import io.raftlite.NodeId;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.sim.jvm.SimConnection;
 import io.raftlite.sim.jvm.SimHttp;
 import io.raftlite.sim.jvm.SimJvm;
@@ -88,6 +89,12 @@ final class ClientConnection extends SimConnection {
     @Override
     protected void respond(SimHttp.Reply part, boolean isLast) {
         judge.accept(part);
+        run.count(
+                ClientSituation.WATCH_REFUSED_BY_A_REMOVED_NODE,
+                address().equals(SimBalancer.ID)
+                        && request.contains(ApiRoute.SUBSCRIPTIONS.path())
+                        && part.status() == 503
+                        && "close".equals(part.headers().get("Connection")));
         if (client == null || isClosed() || !isServed()) {
             super.respond(part, isLast);
             return;

@@ -75,13 +75,13 @@ class ClientFaultsTest {
     }
 
     /** The removed node cannot begin the watch without a leader, and the client's pool has a connection to it. */
-    @ParameterizedTest
-    @ValueSource(strings = {"17990565310019", "17990565310354"})
-    @Tag("long")
-    @Tag("search")
+    @Test
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
-    void a_watch_that_is_ahead_of_a_removed_node_leaves_it_behind_a_balancer(String seed) {
-        runner().requirePasses(seed, ClientSituation.NODE_REMOVED.name());
+    @Tag("long")
+    void a_watch_that_is_ahead_of_a_removed_node_leaves_it_behind_a_balancer() {
+        runner().requirePasses(
+                        "9,ONLY_BALANCER,REMOVE,follower,watch.*|write",
+                        ClientSituation.WATCH_REFUSED_BY_A_REMOVED_NODE.name());
     }
 
     @Test

@@ -59,6 +59,12 @@ final class CatalogChecker {
     /** The attempts that may still have an effect. */
     private final List<Attempt> attempts = new ArrayList<>();
 
+    /**
+     * Until when a create may get the name of the fixed group because of a late registration. A node checks the name before it submits the
+     * create, so the corrected registration may enter the log in between.
+     */
+    private long nameFreedUntilNanos = -1;
+
     CatalogChecker(LifecycleRun run, LifecycleChecker checker) {
         this.run = run;
         this.checker = checker;
@@ -136,6 +142,10 @@ final class CatalogChecker {
         }
     }
 
+    private boolean isFreed(Catalog.State state, String name) {
+        return state.nodesWithFixed(name).isEmpty() && checker.oldCommands().hasFreedName(state, name);
+    }
+
     /** Checks a state that a node has applied. */
     void applied(GroupCopy copy, Catalog.State state) {
         if (copy.isInFork || (!copy.isCurrent() && copy.logId == copy.group.firstLog())) {
@@ -156,6 +166,10 @@ final class CatalogChecker {
         if (checker.oldCommands().isOfCluster(copy)) {
             checker.oldCommands().check(state);
         }
+        String fixedName = run.settings().fixedName();
+        if (isFreed(before, fixedName) || isFreed(state, fixedName)) {
+            nameFreedUntilNanos = run.now() + LifecycleChecker.LEARNING_NANOS;
+        }
         boolean isReplayed = before.index() < log.lostIndex;
         for (GroupEntry old : before.groups().values()) {
             if (state.group(old.name()).filter(now -> now.id().equals(old.id())).isEmpty()) {
@@ -171,8 +185,7 @@ final class CatalogChecker {
                 run.count(LifecycleSituation.NAME_USED_AGAIN, log.deleteIndexes.containsKey(entry.name()));
                 group.hadFixedRival = state.nodes().values().stream()
                         .anyMatch(node -> node.kinds().contains("fixed:" + entry.name()));
-                group.followsLateRegistration =
-                        !group.hadFixedRival && checker.oldCommands().hasFreedName(state, entry.name());
+                group.followsLateRegistration = entry.name().equals(fixedName) && run.now() <= nameFreedUntilNanos;
                 // A group reports itself to a recovered catalog that lacks it.
                 created(group, entry, isReplayed || (log.lostIndex > 0 && group.createdIndex > 0));
                 group.createdIndex = state.index();

@@ -199,19 +199,21 @@ final class GroupHistory {
     boolean hasLostDisk(NodeId node, Configuration configuration) {
         long bound = configuration.member(node).map(Member::incarnation).orElse(0L);
         if (bound != 0) {
-            // The checker has not seen a copy that a lost node has created after its return.
-            boolean isUnseen = copies.stream().noneMatch(copy -> copy.incarnation == bound);
-            return isUnseen
-                    ? copyAt(node)
-                            .filter(copy -> copy.host.wasWipedAfterReturn())
-                            .isPresent()
-                    : copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.isDestroyed());
+            return hasLostUnseenCopy(node, bound)
+                    || copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.isDestroyed());
         }
         // An unbound founder that starts late only joins, so it cannot stand in for a lost voter.
         boolean isUsable = copyAt(node)
                 .filter(copy -> (copy.isFounder || copy.isRecovered()) && isOfFirstLog(copy))
                 .isPresent();
         return !isUsable && copies.stream().anyMatch(GroupCopy::isDestroyed);
+    }
+
+    /** Returns whether a lost node has returned, created a copy that the checker has not seen, and was then wiped. */
+    boolean hasLostUnseenCopy(NodeId node, long incarnation) {
+        return incarnation != 0
+                && copies.stream().noneMatch(copy -> copy.incarnation == incarnation)
+                && copyAt(node).filter(copy -> copy.host.wasWipedAfterReturn()).isPresent();
     }
 
     @Override

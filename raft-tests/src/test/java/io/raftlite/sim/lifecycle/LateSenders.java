@@ -3,6 +3,7 @@ package io.raftlite.sim.lifecycle;
 import static io.raftlite.sim.jvm.SimRun.SECOND;
 
 import io.raftlite.Member;
+import io.raftlite.NodeId;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
@@ -81,7 +82,11 @@ final class LateSenders {
         if (commands.isEmpty() || catalog == null || !catalog.runs() || !old.isOfCluster(catalog)) {
             return;
         }
-        CatalogCommand command = random.oneOf(commands);
+        CatalogCommand any = random.oneOf(commands);
+        CatalogCommand command = commands.stream()
+                .filter(late -> freesFixedName(late) && random.happens(0.5))
+                .findFirst()
+                .orElse(any);
         RaftNode node = catalog.node;
         run.note(() -> catalog + " sends again: " + command);
         old.sentAgain(command);
@@ -89,6 +94,23 @@ final class LateSenders {
         catalog.host.jvm().enter(() -> {
             var unused = node.submit(old.encode(command));
         });
+        if (freesFixedName(command)) {
+            // The node soon corrects its registration, so a random create would seldom find the name free.
+            NodeId other = run.operator().anyNodeBut(NodeId.of(((CatalogCommand.Register) command).node()));
+            var unused = client.create(run.settings().fixedName(), List.of(other));
+        }
+    }
+
+    /** Returns whether a command is a registration from before its node had the fixed group. */
+    private boolean freesFixedName(CatalogCommand command) {
+        String name = run.settings().fixedName();
+        return command instanceof CatalogCommand.Register late
+                && !run.settings().isEveryday()
+                && !late.fixedGroups().contains(name)
+                && run.checker().oldCommands().commands().stream()
+                        .anyMatch(other -> other instanceof CatalogCommand.Register later
+                                && later.node().equals(late.node())
+                                && later.fixedGroups().contains(name));
     }
 
     private void repeatChange() {

@@ -261,6 +261,9 @@ final class LifecycleChecker {
                 && before.configurationIndex() < status.configurationIndex()
                 && !before.configuration().isJoint()
                 && isNewlyCommitted(copy, before)) {
+            run.count(
+                    LifecycleSituation.CHANGE_OF_VOTERS_HIDDEN_BY_THE_NEXT,
+                    !before.configuration().voters().equals(group.committed.voters()));
             committed(group, before);
         }
         if (isNewlyCommitted(copy, status)) {

@@ -108,6 +108,7 @@ final class LifecycleDoctor {
         NodeId node = member.id();
         Optional<GroupCopy> copy = group.copyAt(node);
         boolean isFixed = !group.isRunTime && group != checker.root();
+        run.count(LifecycleSituation.Rare.UNSEEN_COPY_WIPED, group.hasLostUnseenCopy(node, member.incarnation()));
         return !run.host(node).isInstalled()
                 || !checker.nodes().contains(node)
                 || (member.incarnation() != 0 && group.hasLostDisk(node, group.committed))
@@ -134,6 +135,7 @@ final class LifecycleDoctor {
                     .isPresent());
             if ((isBarred || hasUnreadableUnboundCopy(node)) && resumed.add(node)) {
                 advise("repair " + node);
+                run.count(LifecycleSituation.Rare.UNBOUND_FOUNDER_REPAIRED, !isBarred);
                 var unused = run.repairs().repair(node, () -> false);
                 return;
             }

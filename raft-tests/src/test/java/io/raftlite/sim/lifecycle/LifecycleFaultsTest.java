@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Whole nodes under operators and faults. {@code -Draft.seed=N} runs one seed and prints its events, {@code -Draft.first=N} sets the
@@ -26,8 +26,10 @@ class LifecycleFaultsTest {
     /** The last of these seeds is an everyday run. */
     private static final int SAMPLE = 3;
 
-    /** The number of seeds that reach every operation, fault and situation. Seed 676 is the first that restores a whole directory. */
+    /** The number of seeds that reach every operation, fault and situation. Few of them restore a whole directory. */
     private static final int ENOUGH = 680;
+
+    private static final int MAX_VARIANTS = 3_000;
 
     private static final List<String> REFUSALS =
             List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
@@ -70,34 +72,29 @@ class LifecycleFaultsTest {
         }
     }
 
-    /** In one run, a lost node returns, joins a group and is wiped. In the other, a removal follows a move within one step. */
+    /**
+     * A change of the code gives a seed another run, but the same settings, which favour its situation. So the search goes on from the
+     * variant that has reached it last. If that takes long, enter the variant that is printed.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {17988544000081L, 17988544000169L})
+    @CsvSource({
+        "17988544000081, 7, UNSEEN_COPY_WIPED",
+        "17990565310007, 339, UNBOUND_FOUNDER_REPAIRED",
+        "54916, 0, NAME_FREED_BY_LATE_REGISTRATION"
+    })
     @Tag("long")
     @Tag("search")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
-    void the_checker_accounts_for_changes_that_no_status_shows(long seed) {
-        runner().requirePasses(Long.toString(seed));
-    }
+    void nodes_keep_their_guarantees_in_a_rare_situation(long seed, long firstVariant, String situation) {
+        SeedRunner runner = runner();
+        String plan = LongStream.range(firstVariant, firstVariant + MAX_VARIANTS)
+                .mapToObj(variant -> seed + "+" + variant)
+                .filter(one -> runner.run(one, 0).counts().keySet().stream().anyMatch(what -> what.contains(situation)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no variant of seed " + seed + " reaches " + situation));
+        System.out.println("seed " + plan + " reaches " + situation);
 
-    @Test
-    @Tag("long")
-    @Tag("search")
-    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
-    void both_groups_keep_their_writes_if_a_late_registration_frees_a_name() {
-        SeedRunner.Result result = runner().run("17988646820038", 0);
-
-        assertThat(result.violation()).isEmpty();
-        assertThat(result.counts().keySet())
-                .anyMatch(what -> what.contains(LifecycleExcuse.NAME_FREED_BY_LATE_REGISTRATION.name()));
-    }
-
-    @Test
-    @Tag("long")
-    @Tag("search")
-    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
-    void a_repair_restores_a_founder_whose_identity_was_damaged_before_its_group_had_a_leader() {
-        runner().requirePasses("17990565310007", "operation REPAIR");
+        runner.requirePasses(plan);
     }
 
     @Test

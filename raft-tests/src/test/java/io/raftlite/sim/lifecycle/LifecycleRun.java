@@ -66,10 +66,16 @@ public final class LifecycleRun extends SimRun {
     /**
      * Returns the run of a seed; every third one is an everyday run. Each kind numbers its runs without gaps, so that the share of
      * everyday runs takes no run with disasters out of the search.
+     *
+     * <p>A plan such as {@code 81+5} is a variant: it has the settings of seed 81, and makes all other choices anew.
      */
     public static LifecycleRun of(String plan) {
-        long seed = Long.parseLong(plan);
-        return seed % 3 == 0 ? new LifecycleRun(-seed / 3, true) : new LifecycleRun(seed - seed / 3, false);
+        String[] parts = plan.split("\\+", -1);
+        long number = Long.parseLong(parts[0]);
+        boolean isEveryday = number % 3 == 0;
+        long seed = isEveryday ? -number / 3 : number - number / 3;
+        long variant = parts.length == 1 ? 0 : Long.parseLong(parts[1]);
+        return new LifecycleRun(LifecycleSettings.of(seed, isEveryday), seed + (variant << Integer.SIZE));
     }
 
     /** Returns a runner of seeds, which loads some classes instead of the compiled ones. */
@@ -77,9 +83,9 @@ public final class LifecycleRun extends SimRun {
         return new SeedRunner(LifecycleRun.class, "LifecycleFaultsTest", Redirects.OF_NODES_AND_CLIENTS, mutated);
     }
 
-    private LifecycleRun(long seed, boolean isEveryday) {
+    private LifecycleRun(LifecycleSettings settings, long seed) {
         super(seed);
-        this.settings = LifecycleSettings.of(seed, isEveryday);
+        this.settings = settings;
         this.operator = new LifecycleOperator(this, new Lots(seed, "operator"));
         this.nemesis = new LifecycleNemesis(this, new Lots(seed, "nemesis"));
         this.random = new Lots(seed, "clients");

@@ -82,5 +82,14 @@ enum LifecycleSituation {
     BALANCED_AT_REST,
     WRITE_WITHOUT_ONE_NODE,
     REPAIR,
-    CLUSTER_AT_REST
+    CHANGE_OF_VOTERS_HIDDEN_BY_THE_NEXT,
+    CLUSTER_AT_REST;
+
+    /** Thousands of seeds may pass without these, so {@link LifecycleFaultsTest} looks for each among the variants of one seed. */
+    enum Rare {
+        /** A lost node has returned, has joined a group unseen by the checker, and was wiped. */
+        UNSEEN_COPY_WIPED,
+        /** The identity of a founder was damaged before its group had a leader. */
+        UNBOUND_FOUNDER_REPAIRED
+    }
 }
