@@ -69,7 +69,7 @@ class GroupRestoreAccessTest {
                 Optional.empty(),
                 false,
                 false);
-        return RaftGroups.builder(NodeConfig.builder("shop", "A", Map.of("A", address))
+        RaftGroups node = RaftGroups.builder(NodeConfig.builder("shop", "A", Map.of("A", address))
                         .listen("127.0.0.1", port)
                         .tls(tls)
                         .tokens(directory.resolve("tokens"))
@@ -77,6 +77,8 @@ class GroupRestoreAccessTest {
                         .build())
                 .stores()
                 .start();
+        node.catalog().orElseThrow().ready().join();
+        return node;
     }
 
     private String call(Request.Builder request, String token) throws IOException {

@@ -55,6 +55,7 @@ class RecordedGroupsTest {
                 .kind("sum", name -> new DurableSum(true))
                 .start()) {
             node.store("accounts");
+            node.catalog().orElseThrow().ready().get(1, MINUTES);
             for (RaftNode group : node.groups().values()) {
                 group.ready().get(1, MINUTES);
             }

@@ -112,6 +112,7 @@ class RolesTest {
                 .start();
         node.store("orders").ready().join();
         node.group("sums", new Sum()).ready().join();
+        node.catalog().orElseThrow().ready().join();
     }
 
     @AfterAll
