@@ -161,14 +161,14 @@ final class ClientMutants {
                                 "hedge(deadline, delay, Durations.min(backoff.multipliedBy(2), MAX_ATTEMPT), ended, send);",
                                 "",
                                 LEASES)
-                        .in("4,ONLY_BALANCER,HANG,follower,keep"),
+                        .in("72+second"),
                 fault(
                                 "no session is opened after one could not be opened",
                                 "client/calls/SessionWriter.java",
                                 "isOpening = false;",
                                 "isOpening = reason != null;",
                                 TIME)
-                        .in("16,ALL_ENDPOINTS,OUTAGE,leader,write"),
+                        .in("7+second"),
                 fault(
                         "the last attempt of a call ignores the time that is left",
                         "client/http/ClientRequest.java",
@@ -188,14 +188,14 @@ final class ClientMutants {
                                 "var unused = watch.thenAccept(Watch::close);",
                                 "if (watch.isDone()) { var unused = watch.thenAccept(Watch::close); }",
                                 QUIET)
-                        .in("5,share"),
+                        .in("2"),
                 fault(
                                 "a registration keeps the new lease of a failed write",
                                 "client/recipes/Registration.java",
                                 "if (!isOwner) {",
                                 "if (!isOwner && isDropped) {",
                                 QUIET)
-                        .in("5,register|update"));
+                        .in("5"));
     }
 
     private static Mutant fault(String name, String file, String old, String replacement, String breaks) {

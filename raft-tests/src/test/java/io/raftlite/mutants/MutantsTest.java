@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -154,12 +155,13 @@ class MutantsTest {
                     case LIFECYCLE ->
                         List.of(() -> runPlans(
                                 mutant,
-                                LifecycleRun.runner(mutated),
+                                LifecycleRun::runner,
+                                mutated,
                                 LongStream.rangeClosed(1, 2 * SEEDS).mapToObj(Long::toString),
                                 start));
                     case CLIENT ->
                         List.of(() -> runPlans(
-                                mutant, ClientRun.runner(mutated), ClientPlan.ofSeeds(1, SEEDS).stream(), start));
+                                mutant, ClientRun::runner, mutated, ClientPlan.ofSeeds(1, SEEDS).stream(), start));
                     case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
                     case STORAGE_CONTRACT -> List.of(() -> checkStorage(mutant, search, start));
@@ -210,12 +212,19 @@ class MutantsTest {
         return Optional.empty();
     }
 
-    /** Tries the plan that is known to find the mutant first. */
-    private static Optional<Detection> runPlans(Mutant mutant, SeedRunner search, Stream<String> plans, long start) {
+    /** Tries the plan that is known to find the mutant first. The plan that finds it must pass without it. */
+    private static Optional<Detection> runPlans(
+            Mutant mutant,
+            Function<Map<String, byte[]>, SeedRunner> runners,
+            Map<String, byte[]> mutated,
+            Stream<String> plans,
+            long start) {
+        SeedRunner search = runners.apply(mutated);
         Stream<String> known = Stream.of(mutant.scope()).filter(plan -> !plan.isEmpty());
         for (String plan : Stream.concat(known, plans).toList()) {
             String violation = search.run(plan, 0).violation();
             if (!violation.isEmpty()) {
+                runners.apply(Map.of()).requirePasses(plan);
                 String simulation = mutant.finder().name().toLowerCase(Locale.ROOT);
                 return Optional.of(caught(mutant, violation, simulation + ", seed " + plan, start));
             }

@@ -28,6 +28,9 @@ final class ClientConnection extends SimConnection {
     private Consumer<SimHttp.Reply> judge = part -> {};
     private long sentNanos;
 
+    /** Whether the last response is complete, and nothing was sent since. */
+    private boolean isIdle;
+
     /** Whether nothing more reaches the opener, as after a firewall has forgotten the connection. */
     private boolean isDeaf;
 
@@ -67,6 +70,7 @@ final class ClientConnection extends SimConnection {
 
     @Override
     protected long requestDelay() {
+        isIdle = false;
         if (client == null) {
             return 0;
         }
@@ -131,11 +135,13 @@ final class ClientConnection extends SimConnection {
         if (!hasHead() && part.isOk()) {
             run.holders().acknowledged(request, sentNanos);
         }
+        isIdle = isLast;
         super.receive(part, isLast);
     }
 
     @Override
     protected void reset() {
+        run.count(ClientSituation.IDLE_CONNECTION_RESET_BY_A_KILLED_NODE, client != null && isIdle && !isServed());
         if (!isDeaf) {
             super.reset();
         }

@@ -1,8 +1,10 @@
 package io.raftlite.sim.jvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.NodeId;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -56,9 +58,7 @@ class SeedRunnerTest {
 
     @Test
     void a_run_in_which_no_time_passes_fails_with_its_seed_and_its_last_events() {
-        SeedRunner runner = new SeedRunner(BusyRun.class, "SomeTest", Redirects.OF_NODES_AND_CLIENTS, Map.of());
-
-        SeedRunner.Result result = runner.run("7", 2);
+        SeedRunner.Result result = runner().run("7", 2);
 
         assertThat(result.report().lines())
                 .containsExactly(
@@ -67,5 +67,16 @@ class SeedRunnerTest {
                         "     0.000 ms  retries",
                         "seed 7: no time has passed in 20000 events",
                         "replay it: mvn -pl raft-tests -am verify -Dtest=SomeTest -Draft.seed=7");
+    }
+
+    @Test
+    void a_search_fails_with_the_report_of_a_failed_plan() {
+        assertThatThrownBy(() -> SeedRunner.search(SeedRunnerTest::runner, List.of("7", "8"), 1))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("seed 7: no time has passed");
+    }
+
+    private static SeedRunner runner() {
+        return new SeedRunner(BusyRun.class, "SomeTest", Redirects.OF_NODES_AND_CLIENTS, Map.of());
     }
 }

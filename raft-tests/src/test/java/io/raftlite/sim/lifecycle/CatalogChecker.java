@@ -33,6 +33,11 @@ final class CatalogChecker {
          */
         private boolean isTimely;
 
+        /** Whether a late registration has freed its name while the node executed it. */
+        private boolean sawFreedName;
+
+        private boolean isRefused;
+
         private Attempt(String method, String name, Target target) {
             this.method = method;
             this.name = name;
@@ -58,12 +63,6 @@ final class CatalogChecker {
 
     /** The attempts that may still have an effect. */
     private final List<Attempt> attempts = new ArrayList<>();
-
-    /**
-     * Until when a create may get the name of the fixed group because of a late registration. A node checks the name before it submits the
-     * create, so the corrected registration may enter the log in between.
-     */
-    private long nameFreedUntilNanos = -1;
 
     CatalogChecker(LifecycleRun run, LifecycleChecker checker) {
         this.run = run;
@@ -102,6 +101,7 @@ final class CatalogChecker {
         run.count(
                 LifecycleSituation.DELETE_EXECUTED_AT_A_LATER_GROUP,
                 method.equals("DELETE") && id.isPresent() && !attempt.isTimely);
+        attempt.sawFreedName = isFreed(log.latest, name);
         attempts.add(attempt);
         return attempt;
     }
@@ -109,6 +109,12 @@ final class CatalogChecker {
     /** Records that an attempt can have no more effect. */
     void ended(Attempt attempt) {
         attempts.remove(attempt);
+    }
+
+    /** Records that the node has refused an attempt for good, so that it excuses no later create. */
+    void refused(Attempt attempt) {
+        attempt.isRefused = true;
+        attempt.sawFreedName = false;
     }
 
     /** Records that the catalog is recovered, and must keep its log up to an index. Later deletes may be lost. */
@@ -142,8 +148,12 @@ final class CatalogChecker {
         }
     }
 
+    private static boolean hasFixed(Catalog.State state, String name) {
+        return state.nodes().values().stream().anyMatch(node -> node.kinds().contains("fixed:" + name));
+    }
+
     private boolean isFreed(Catalog.State state, String name) {
-        return state.nodesWithFixed(name).isEmpty() && checker.oldCommands().hasFreedName(state, name);
+        return !hasFixed(state, name) && checker.oldCommands().hasFreedName(state, name);
     }
 
     /** Checks a state that a node has applied. */
@@ -166,10 +176,7 @@ final class CatalogChecker {
         if (checker.oldCommands().isOfCluster(copy)) {
             checker.oldCommands().check(state);
         }
-        String fixedName = run.settings().fixedName();
-        if (isFreed(before, fixedName) || isFreed(state, fixedName)) {
-            nameFreedUntilNanos = run.now() + LifecycleChecker.LEARNING_NANOS;
-        }
+        attempts.forEach(attempt -> attempt.sawFreedName |= !attempt.isRefused && isFreed(state, attempt.name));
         boolean isReplayed = before.index() < log.lostIndex;
         for (GroupEntry old : before.groups().values()) {
             if (state.group(old.name()).filter(now -> now.id().equals(old.id())).isEmpty()) {
@@ -183,9 +190,12 @@ final class CatalogChecker {
                     before.group(entry.name()).filter(same -> same.id().equals(entry.id()));
             if (old.isEmpty()) {
                 run.count(LifecycleSituation.NAME_USED_AGAIN, log.deleteIndexes.containsKey(entry.name()));
-                group.hadFixedRival = state.nodes().values().stream()
-                        .anyMatch(node -> node.kinds().contains("fixed:" + entry.name()));
-                group.followsLateRegistration = entry.name().equals(fixedName) && run.now() <= nameFreedUntilNanos;
+                group.hadFixedRival = hasFixed(state, entry.name());
+                // A node checks the name before it submits the create, so the corrected registration may enter the log
+                // in between.
+                group.followsLateRegistration = isFreed(state, entry.name())
+                        || attempts.stream()
+                                .anyMatch(attempt -> attempt.name.equals(entry.name()) && attempt.sawFreedName);
                 // A group reports itself to a recovered catalog that lacks it.
                 created(group, entry, isReplayed || (log.lostIndex > 0 && group.createdIndex > 0));
                 group.createdIndex = state.index();

@@ -71,7 +71,7 @@ final class GroupHistory {
     /** Whether a node had registered its name for a fixed group when the catalog created it. */
     boolean hadFixedRival;
 
-    /** Whether its name was free at that time only because of a late registration. */
+    /** Whether its create has found the name free only because of a late registration. */
     boolean followsLateRegistration;
 
     /** Whether it has left the catalog. */

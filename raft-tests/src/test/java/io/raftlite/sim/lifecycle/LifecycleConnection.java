@@ -10,6 +10,7 @@ import io.raftlite.sim.jvm.SimConnection;
 import io.raftlite.sim.jvm.SimExchange;
 import io.raftlite.sim.jvm.SimHttp;
 import io.raftlite.sim.jvm.SimJvm;
+import io.raftlite.sim.jvm.SimSockets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import okio.Buffer;
  */
 final class LifecycleConnection extends SimConnection {
     private static final Pattern GROUP_CHANGE = Pattern.compile(ApiRoute.CATALOG.path() + "/(\\w+)");
-    private static final Pattern OF_GROUP = Pattern.compile("(?:/groups/([^/]+))?(/.*)");
+    private static final Pattern ROUTE = Pattern.compile("(?:/api/v1/forward/([^:/]+):\\d+)?(?:/groups/([^/]+))?(/.*)");
 
     private final LifecycleRun run;
     private final LifecycleHost node;
@@ -42,12 +43,20 @@ final class LifecycleConnection extends SimConnection {
         this.operator = run.operatorMachine();
     }
 
-    /** A request, split into its group and its path within that group. */
-    private record Route(String group, String path) {
+    /**
+     * A request, split into its group and its path within that group.
+     *
+     * @param forwardedTo the node to which the client has asked to forward the request; empty if it has not
+     */
+    private record Route(Optional<NodeId> forwardedTo, String group, String path) {
+
         static Route of(SimHttp.Message request) {
             MatchResult parts =
-                    OF_GROUP.matcher(request.path()).results().findFirst().orElseThrow();
-            return new Route(Objects.requireNonNullElse(parts.group(1), LifecycleProgram.PLAIN), parts.group(2));
+                    ROUTE.matcher(request.path()).results().findFirst().orElseThrow();
+            return new Route(
+                    Optional.ofNullable(parts.group(1)).map(SimSockets::node),
+                    Objects.requireNonNullElse(parts.group(2), LifecycleProgram.PLAIN),
+                    parts.group(3));
         }
 
         boolean is(ApiRoute route) {
@@ -161,9 +170,10 @@ final class LifecycleConnection extends SimConnection {
 
     /** Records that the node begins to execute a request of an operator, and returns what takes the response. */
     private Consumer<SimHttp.Reply> executes(SimHttp.Message request, Route route) {
-        GroupCopy copy = node.copy(route.group);
+        LifecycleHost target = route.forwardedTo.map(run::host).orElse(node);
+        GroupCopy copy = target.copy(route.group);
         CatalogChecker catalogs = run.checker().catalogs();
-        Matcher change = GROUP_CHANGE.matcher(request.path());
+        Matcher change = GROUP_CHANGE.matcher(route.path);
         if (route.is(ApiRoute.BACKUP) && copy != null) {
             return run.backups().backsUp(copy, () -> !isClosed());
         }
@@ -173,15 +183,17 @@ final class LifecycleConnection extends SimConnection {
         if (route.createsFromBackup()) {
             // The node deletes a group that it cannot start, or that an earlier request has abandoned.
             String name = route.path.substring(ApiRoute.RESTORE_GROUP.prefix().length());
-            List.of("PUT", "DELETE").forEach(method -> catalogs.executes(node, method, name, null));
+            List.of("PUT", "DELETE").forEach(method -> catalogs.executes(target, method, name, null));
         } else if (change.matches()
                 && !request.method().equals("GET")
                 && run.checker().root() != null) {
             CatalogChecker.Attempt attempt =
-                    catalogs.executes(node, request.method(), change.group(1), target(request));
+                    catalogs.executes(target, request.method(), change.group(1), target(request));
             return reply -> {
                 if (reply.isOk()) {
                     catalogs.ended(attempt);
+                } else if (reply.status() / 100 == 3 || reply.status() / 100 == 4) {
+                    catalogs.refused(attempt);
                 }
             };
         }

@@ -59,10 +59,10 @@ enum LifecycleExcuse {
     NAME_OF_REMOVED_FIXED_GROUP,
 
     /**
-     * A late registration has replaced the one with the name of a fixed group, and its node has not corrected that yet. Earlier
+     * A late registration has replaced the one with the name of a fixed group, until its node corrects that. Earlier
      * releases apply each registration, so the catalog cannot refuse one.
      *
-     * <p>Excused: a run-time group that is created then gets the name. Still checked: both groups keep their writes.
+     * <p>Excused: a create that a node executes meanwhile gives the name to a run-time group. Still checked: both groups keep their writes.
      */
     NAME_FREED_BY_LATE_REGISTRATION,
 

@@ -87,14 +87,15 @@ class LifecycleFaultsTest {
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void nodes_keep_their_guarantees_in_a_rare_situation(long seed, long firstVariant, String situation) {
         SeedRunner runner = runner();
-        String plan = LongStream.range(firstVariant, firstVariant + MAX_VARIANTS)
-                .mapToObj(variant -> seed + "+" + variant)
-                .filter(one -> runner.run(one, 0).counts().keySet().stream().anyMatch(what -> what.contains(situation)))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no variant of seed " + seed + " reaches " + situation));
-        System.out.println("seed " + plan + " reaches " + situation);
-
-        runner.requirePasses(plan);
+        for (long variant = firstVariant; variant < firstVariant + MAX_VARIANTS; variant++) {
+            SeedRunner.Result result = runner.run(seed + "+" + variant, SeedRunner.REPORTED_EVENTS);
+            assertThat(result.violation()).as(result::report).isEmpty();
+            if (result.counts().keySet().stream().anyMatch(what -> what.contains(situation))) {
+                System.out.println("seed " + seed + "+" + variant + " reaches " + situation);
+                return;
+            }
+        }
+        throw new AssertionError("no variant of seed " + seed + " reaches " + situation);
     }
 
     @Test

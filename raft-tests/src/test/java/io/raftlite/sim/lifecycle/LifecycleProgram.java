@@ -55,6 +55,7 @@ final class LifecycleProgram {
 
     private long startedNanos;
     private boolean isClosing;
+    private boolean hasRefusedFixed;
 
     LifecycleProgram(LifecycleRun run, LifecycleHost host) {
         this.run = run;
@@ -149,6 +150,7 @@ final class LifecycleProgram {
             node.group(name, members, machine(name));
         } catch (NodeException | IllegalStateException refused) {
             machines.compute(name, (same, failed) -> before);
+            hasRefusedFixed = true;
             host.note(() -> "cannot start its fixed group: " + refused.getMessage());
             SimJvm.current().enterIn(pauseNanos, () -> startFixed(node, Math.min(2 * pauseNanos, 16 * SECOND)));
         }
@@ -212,6 +214,14 @@ final class LifecycleProgram {
 
     boolean runs(GroupHistory group) {
         return !isClosing && groups.containsKey(group.name);
+    }
+
+    /** Returns whether a group is the fixed one, and this process has tried in vain to start it. */
+    boolean wasRefused(GroupHistory group) {
+        return hasRefusedFixed
+                && !group.isRunTime
+                && group.name.equals(run.settings().fixedName())
+                && !runs(group);
     }
 
     /** Returns whether this process knows the leader of a group. */

@@ -436,8 +436,11 @@ final class LifecycleRecovery {
         }
         reply.json().getAsJsonArray("restart").forEach(node -> staged.add(NodeId.of(node.getAsString())));
         boolean isComplete = true;
+        // A plan that keeps the cluster of an earlier plan does not replace it.
+        List<String> continued = new ArrayList<>();
         for (JsonElement element : reply.json().getAsJsonArray("groups")) {
             JsonObject group = element.getAsJsonObject();
+            continued.add(group.get("cluster").getAsString());
             String source = group.get("source").getAsString();
             run.count("plan " + group.get("outcome").getAsString());
             isComplete &= !group.get("outcome").getAsString().equals("blocked")
@@ -451,7 +454,8 @@ final class LifecycleRecovery {
             }
         }
         if (isComplete && reply.json().getAsJsonArray("survivors").size() == survivors.size()) {
-            checker.recoveries().replaced(planned.values());
+            continued.addAll(planned.values());
+            checker.recoveries().replaced(continued);
         }
         return isComplete;
     }

@@ -62,7 +62,7 @@ final class SplitChecker {
     /** When each copy was last seen quiescent. */
     private final Map<Copy, Long> quiescentNanos = new HashMap<>();
 
-    /** When each fixed group was last seen without running. Its program may fail to start it, and it then learns no proof. */
+    /** When each fixed group was last seen unstarted, because its node has refused the start. Such a group learns no proof. */
     private final Map<Copy, Long> unstartedNanos = new HashMap<>();
 
     /** The survivors that must have found the old side alive, and whose recovery was not repeated since. */
@@ -192,9 +192,7 @@ final class SplitChecker {
     }
 
     private void bindIfConnected(Copy old) {
-        boolean isFixed =
-                !old.group.isRunTime && !old.group.equals(run.checker().root());
-        if (isFixed && !old.host.program().runs(old.group)) {
+        if (old.host.program().wasRefused(old.group)) {
             unstartedNanos.put(old, now());
         }
         if (isUnstarted(old)) {
