@@ -13,7 +13,7 @@ final class LifecycleMutants {
             Map.entry("a node moves its copy aside without a bar", 41L),
             Map.entry("a node that must wait for all founders takes a majority", 38L),
             Map.entry("a wiped founder ignores the calls of its members", 37L),
-            Map.entry("a wiped sole founder keeps its second cluster", 745L),
+            Map.entry("a wiped sole founder keeps its second cluster", 3271L),
             Map.entry("a late founder founds its group again with a joiner's vote", 323L),
             Map.entry("a founder that is added again founds its group again", 29L),
             Map.entry("a delete ignores the id of its target", 103L),
