@@ -77,8 +77,10 @@ class WaitingTest {
         RaftNode node = closing(RaftNode.start(
                 NodeConfig.builder("sums", "A", Map.of("A", address))
                         .data(directory.resolve("A"))
+                        .electionTimeout(StableLeader.ELECTION_TIMEOUT)
                         .build(),
                 machine));
+        StableLeader.elect(node);
         done(node.ready());
         return node;
     }
