@@ -35,6 +35,13 @@ class ClientFaultsTest {
             return;
         }
         runner.requirePasses("3,ALL_ENDPOINTS,HANG,leader,write", ClientSituation.CALL_TIMED_BESIDE_A_BAD_NODE.name());
+    }
+
+    @Test
+    @Tag("long")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    void watches_locks_and_floods_outlast_a_bad_node() {
+        SeedRunner runner = runner();
         runner.requirePasses("64,ONLY_BALANCER,HANG,follower,keep", ClientSituation.BALANCER_CHOSE_A_BAD_NODE.name());
         runner.requirePasses("1,ALL_ENDPOINTS,OUTAGE,leader,watch.*", "fault " + ClientFault.OUTAGE);
         runner.requirePasses("2,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", "fault " + ClientFault.REMOVE);
@@ -49,24 +56,28 @@ class ClientFaultsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1,SECOND_CLUSTER,RESTORE,leader", "2,SECOND_CLUSTER_TUNNEL,KILL,leader,write|read|keep.*"})
+    @Tag("long")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void another_cluster_at_the_addresses_of_the_members_is_only_probed(String plan) {
         runner().requirePasses(plan, ClientSituation.SECOND_CLUSTER_PROBED.name());
     }
 
     @Test
+    @Tag("long")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void another_cluster_that_takes_over_the_addresses_of_the_members_executes_nothing() {
         runner().requirePasses("1,SECOND_CLUSTER_LATER,HANG,leader", ClientSituation.SECOND_CLUSTER_REFUSED.name());
     }
 
     @Test
+    @Tag("long")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void a_call_costs_one_request_behind_a_firewall() {
         runner().requirePasses("1,FIREWALL,KILL,follower,write", "calls counted with FIREWALL");
     }
 
     @Test
+    @Tag("long")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
     void a_stale_read_stays_at_an_endpoint_that_refuses_writes_because_the_others_hang() {
         runner().requirePasses(
