@@ -26,6 +26,11 @@ final class EntryList extends AbstractList<Entry> {
         return new EntryList(copy);
     }
 
+    /** Takes over an array, which nobody may change any more. */
+    static List<Entry> of(Entry[] entries) {
+        return new EntryList(entries);
+    }
+
     @Override
     public Entry get(int index) {
         return (Entry) entries[index];

@@ -33,6 +33,16 @@ public record Ready(
         results = List.copyOf(results);
     }
 
+    /** Removes and returns the work that a list has collected. Most lists are empty, and then nothing is copied. */
+    static <T> List<T> takeAll(List<T> collected) {
+        if (collected.isEmpty()) {
+            return List.of();
+        }
+        List<T> taken = List.copyOf(collected);
+        collected.clear();
+        return taken;
+    }
+
     /** Returns the last results of a halted server. */
     static Ready ofResults(List<Result> results) {
         return new Ready(
