@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -141,6 +142,31 @@ class DriverThreadsTest {
                 .toArray(CompletableFuture[]::new);
         sum.gate.complete(null);
         return CompletableFuture.allOf(all);
+    }
+
+    @Test
+    void the_protocol_goes_on_while_the_thread_of_a_step_applies_a_slow_command() throws Exception {
+        ReplicaDriver member = leader();
+        CompletableFuture<Long> slow = member.submit(sum, BLOCKS);
+        await().atMost(RunningProcess.LIMIT).until(() -> sum.calls.get() == 2);
+        long committed = member.status().commitIndex();
+
+        CompletableFuture<Long> next = member.submit(sum, 1L);
+
+        await().atMost(RunningProcess.LIMIT).until(() -> member.status().commitIndex() > committed);
+        assertThat(slow).isNotDone();
+        assertThat(next).isNotDone();
+    }
+
+    @Test
+    void a_future_completes_after_its_waiter_has_given_up() throws Exception {
+        ReplicaDriver member = leader();
+        CompletableFuture<Long> slow = member.submit(sum, BLOCKS);
+        assertThatThrownBy(() -> slow.get(1, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+
+        sum.gate.complete(null);
+
+        await().atMost(RunningProcess.LIMIT).until(slow::isDone);
     }
 
     @Test
