@@ -51,12 +51,18 @@ public final class StableLeader {
     public static void close(Collection<RaftNode> nodes) {
         List<RaftNode> leaders = nodes.stream()
                 .filter(node -> node.status().isLeader() && !node.stopped().isDone())
+                // The only voter has no successor to wait for, and never steps down.
+                .filter(node -> node.status().configuration().voters().size() > 1)
                 .toList();
         nodes.stream().filter(node -> !leaders.contains(node)).forEach(RaftNode::close);
         for (RaftNode leader : leaders) {
             call(leader, StableLeader::stepDown);
-            leader.await(status -> !status.isLeader(), Duration.ofMinutes(1)).join();
+            Status last =
+                    leader.await(status -> !status.isLeader(), ELECTION_TIMEOUT).join();
             leader.close();
+            if (last.isLeader()) {
+                throw new AssertionError("did not step down: " + last);
+            }
         }
     }
 
