@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  *   group               write ─► fsync: no space ─► stalls                                     power failure
  * </pre>
  *
- * <p>It needs an {@link EngineClassLoader}.
+ * <p>It needs an {@code EngineClassLoader}.
  */
 public final class CheckpointRaceScenario implements Supplier<Optional<Throwable>> {
     private static final int SEGMENT_BYTES = 16_384;

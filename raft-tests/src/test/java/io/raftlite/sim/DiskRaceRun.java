@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * Runs a {@link StorageWorkload} on the production log of one member, whose threads switch at any open, write and fsync. A cluster
  * spends few of its events on its disks, so it hardly ever reuses a file while another thread waits with that file open.
  *
- * <p>It needs an {@link EngineClassLoader}. Everything follows from the seed.
+ * <p>It needs an {@code EngineClassLoader}. Everything follows from the seed.
  */
 final class DiskRaceRun implements SimMachine, StorageContract.Bench {
     private static final NodeId SELF = NodeId.of("A");

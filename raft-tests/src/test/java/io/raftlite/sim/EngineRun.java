@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@link RandomRun} of nodes with 1 to 20 groups, on the production engine. It must be loaded by an {@link EngineClassLoader};
+ * A {@link RandomRun} of nodes with 1 to 20 groups, on the production engine. It must be loaded by an {@code EngineClassLoader};
  * {@link EngineSeedRunner} does that.
  */
 final class EngineRun {

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * The machine of the operators of a {@link LifecycleRun}. Each command of the shipped {@link ClusterAdmin} is a process of its own, and
+ * The machine of the operators of a {@link LifecycleRun}. Each command of the shipped {@code ClusterAdmin} is a process of its own, and
  * the machine never fails.
  */
 final class OperatorMachine extends ProcessHost {
