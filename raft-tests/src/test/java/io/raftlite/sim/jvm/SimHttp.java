@@ -25,7 +25,11 @@ import okio.Buffer;
 
 /** The HTTP calls and connections of a {@link SimRun}, with a simple model of OkHttp's pool. */
 public final class SimHttp {
-    /** @param target the path and the query */
+    /**
+     * An HTTP request.
+     *
+     * @param target the path and the query
+     */
     @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
     public record Message(String method, String target, Headers headers, byte[] body) {
         public String path() {
