@@ -47,6 +47,7 @@ public final class SimWiring {
     }
 
     /** The engine alone has no HTTP, so a request fails as if its node were down. {@link HttpWiring} replaces this for whole nodes. */
+    @SuppressWarnings("DoNotCallSuggester") // Only rewritten bytecode calls it.
     public static Response execute(Call request) throws IOException {
         throw new ConnectException("the simulation has no HTTP");
     }

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -27,7 +26,7 @@ final class OperatorMachine extends ProcessHost {
     private record Command(RaftClient client, BooleanSupplier isInterrupted) {}
 
     private final LifecycleRun run;
-    private final Map<SimJvm, Command> commands = new IdentityHashMap<>();
+    private final IdentityHashMap<SimJvm, Command> commands = new IdentityHashMap<>();
 
     /** The process of the single requests of {@link #send}. */
     private final SimJvm scripts;
