@@ -12,7 +12,11 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +25,11 @@ class ScheduledLoopTest {
 
     static final class Sum extends TypedMachine<Long, Long, Long> {
         private long total;
+        private Runnable inApply = () -> {};
 
         @Override
         protected Long apply(Long amount) {
+            inApply.run();
             total += amount;
             return total;
         }
@@ -135,5 +141,138 @@ class ScheduledLoopTest {
         runAll();
 
         assertThat(reported).isDone();
+    }
+
+    /** The tasks that run during the apply stand for other threads. */
+    @Test
+    void a_request_that_arrives_during_a_step_waits_for_no_apply() throws IOException {
+        ReplicaDriver member = leader();
+        CompletableFuture<Void> served = new CompletableFuture<>();
+        CompletableFuture<Boolean> duringApply = new CompletableFuture<>();
+        sum.inApply = () -> {
+            runAll();
+            duringApply.complete(served.isDone());
+        };
+
+        var unused = member.submit(sum, 7L);
+        var unusedCall = member.call((replica, result) -> {
+            var unusedNext = member.call((again, next) -> served.complete(null));
+        });
+        runAll();
+
+        assertThat(duringApply).isCompletedWithValue(true);
+    }
+
+    @Test
+    void an_applied_index_waits_for_no_query_behind_its_command() throws IOException {
+        ReplicaDriver member = leader();
+        long before = member.status().appliedIndex();
+        CompletableFuture<Long> duringQuery = new CompletableFuture<>();
+        sum.inApply = () -> runAll();
+
+        var unused = member.submit(sum, 7L);
+        var unusedCall = member.call((replica, result) -> {
+            var unusedRead = member.read(() -> {
+                runAll();
+                return duringQuery.complete(member.status().appliedIndex());
+            });
+        });
+        runAll();
+
+        assertThat(duringQuery).isCompletedWithValue(before + 1);
+    }
+
+    /**
+     * Runs all tasks while a thread waits for a future, and then ends that wait with an exception, as a timeout does. A full pool asks its
+     * predicate on the thread that is about to block, so that thread cannot wake up too early.
+     */
+    private void runAllDuringAFailedWaitFor(CompletableFuture<?> future) {
+        ForkJoinPool pool = new ForkJoinPool(
+                1,
+                ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+                null,
+                false,
+                1,
+                1,
+                1,
+                full -> {
+                    runAll();
+                    return false;
+                },
+                1,
+                TimeUnit.MINUTES);
+        try {
+            assertThat(CompletableFuture.supplyAsync(future::join, pool))
+                    .failsWithin(1, TimeUnit.MINUTES)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(RejectedExecutionException.class);
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    @Test
+    void a_future_completes_although_its_waiter_gives_up_just_as_the_result_arrives() throws IOException {
+        CompletableFuture<Long> result = leader().submit(sum, 7L);
+
+        runAllDuringAFailedWaitFor(result);
+        runAll();
+
+        assertThat(result).isCompletedWithValue(7L);
+    }
+
+    @Test
+    void a_result_that_is_left_to_its_waiter_wins_over_a_stop() throws IOException {
+        ReplicaDriver member = leader();
+        sum.inApply = () -> {
+            var unusedStop = member.stop();
+        };
+        // The query runs just before the command, so the replica still takes the read for open when it stops.
+        CompletableFuture<Long> read = member.read(() -> 1L);
+        var unused = member.submit(sum, 7L);
+
+        runAllDuringAFailedWaitFor(read);
+
+        assertThat(read).isCompletedWithValue(1L);
+    }
+
+    @Test
+    void a_stop_at_any_point_of_a_step_needs_no_further_task() throws IOException {
+        Scheduler oneStepForEachTask = new Scheduler() {
+            @Override
+            public void schedule(Runnable task, long delay, TimeUnit unit) {
+                ScheduledLoopTest.this.schedule(task, delay, unit);
+            }
+
+            @Override
+            public boolean mayWait() {
+                return false;
+            }
+        };
+        for (int point = 1; ; point++) {
+            AtomicInteger readingsLeft = new AtomicInteger();
+            AtomicReference<ReplicaDriver> started = new AtomicReference<>();
+            ReplicaDriver member = ReplicaDriver.builder("A", List.of("A"), new Sum())
+                    .inMemory(() -> 1)
+                    .clock(() -> {
+                        if (readingsLeft.decrementAndGet() == 0) {
+                            var unused = started.get().stop();
+                        }
+                        return 0;
+                    })
+                    .transport(message -> {}, (peer, snapshot) -> InputStream.nullInputStream())
+                    .start(oneStepForEachTask);
+            started.set(member);
+            readingsLeft.set(point);
+
+            tasks.remove().run();
+            tasks.clear();
+
+            if (readingsLeft.get() > 0) {
+                assertThat(point).as("a step reads the clock").isGreaterThan(1);
+                return;
+            }
+            assertThat(member.stopped()).as("at reading %d of the clock", point).isCompleted();
+        }
     }
 }
