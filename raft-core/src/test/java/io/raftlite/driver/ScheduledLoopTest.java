@@ -275,4 +275,21 @@ class ScheduledLoopTest {
             assertThat(member.stopped()).as("at reading %d of the clock", point).isCompleted();
         }
     }
+
+    @Test
+    void an_event_that_the_state_machine_reports_waits_for_no_apply() throws IOException {
+        ReplicaDriver member = leader();
+        CompletableFuture<Void> reported = new CompletableFuture<>();
+        CompletableFuture<Boolean> duringApply = new CompletableFuture<>();
+        sum.inApply = () -> {
+            member.report(replica -> reported.complete(null));
+            runAll();
+            duringApply.complete(reported.isDone());
+        };
+
+        var unused = member.submit(sum, 7L);
+        runAll();
+
+        assertThat(duringApply).isCompletedWithValue(true);
+    }
 }
