@@ -248,7 +248,7 @@ final class ImportRulesTest {
             // This class exposes state machines that read the clock; no simulated run depends on it.
             .doNotHaveFullyQualifiedName(SIM + ".WallClockWaiter")
             .and()
-            // This class only asks whether it is called from its own task. It starts no thread, and never waits.
+            // This class only asks about the thread that calls it. It starts no thread, and never waits.
             .doNotHaveFullyQualifiedName(DRIVER + ".SerialTasks")
             .should()
             .callMethod(System.class, "nanoTime")
