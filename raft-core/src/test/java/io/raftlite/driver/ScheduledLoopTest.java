@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which work of the only voter takes a task of its scheduler. The test runs the tasks itself, and no timer fires. */
 class ScheduledLoopTest {
@@ -291,5 +294,29 @@ class ScheduledLoopTest {
         runAll();
 
         assertThat(duringApply).isCompletedWithValue(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void no_step_inherits_an_interrupt_from_the_state_machine(boolean appliesInOwnTask) throws IOException {
+        ReplicaDriver member = leader();
+        List<Boolean> interrupted = new ArrayList<>();
+        sum.inApply = () -> {
+            var unused = member.call(
+                    (replica, result) -> interrupted.add(Thread.currentThread().isInterrupted()));
+            Thread.currentThread().interrupt();
+        };
+        var unused = member.submit(sum, 7L);
+        if (appliesInOwnTask) {
+            keepBusy(member);
+        }
+
+        while (interrupted.isEmpty()) {
+            tasks.remove().run();
+            // A pool clears the flag after each task.
+            var unusedFlag = Thread.interrupted();
+        }
+
+        assertThat(interrupted).containsExactly(false);
     }
 }
