@@ -118,6 +118,9 @@ final class ImportRulesTest {
                     OF_A_REPLICA,
                     "java.util.concurrent.CompletionException",
                     "java.util.concurrent.ExecutionException",
+                    // A future only asks whether its waiter belongs to the common pool.
+                    "java.util.concurrent.ForkJoinPool",
+                    "java.util.concurrent.ForkJoinTask",
                     "java.util.concurrent.TimeUnit",
                     "java.util.concurrent.TimeoutException",
                     "java.util.concurrent.locks.LockSupport",
