@@ -319,4 +319,21 @@ class ScheduledLoopTest {
 
         assertThat(interrupted).containsExactly(false);
     }
+
+    /** The waiting thread runs the other task itself, unless the common pool has only one thread. */
+    @Test
+    void a_future_completes_while_its_waiter_runs_another_task_of_the_common_pool() throws IOException {
+        CompletableFuture<Long> result = leader().submit(sum, 7L);
+        CompletableFuture<Long> waited = new CompletableFuture<>();
+
+        ForkJoinPool.commonPool().execute(() -> {
+            var unused = CompletableFuture.runAsync(() -> {
+                runAll();
+                CompletableFuture.allOf(result).join();
+            });
+            waited.complete(result.join());
+        });
+
+        assertThat(waited).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(7L);
+    }
 }
