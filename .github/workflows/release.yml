@@ -17,21 +17,21 @@ jobs:
       matrix:
         java: ["17", "25"]
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The tests of upgrades build the previous release.
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.11"
       - name: Install the generators of clients
         run: |
           pip install openapi-python-client openapi-generator-cli
           npm install --global openapi-typescript openapi-fetch typescript@5
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - run: sudo apt-get update && sudo apt-get install --yes rclone
       - run: .ci/release
