@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,15 @@ class InstallationTest {
             assertThat(maven.ourArtifacts().resolve(library))
                     .isDirectoryRecursivelyContaining("glob:**-sources.jar")
                     .isDirectoryRecursivelyContaining("glob:**-javadoc.jar");
+        }
+    }
+
+    @Test
+    void no_pom_in_the_repository_of_the_company_has_a_placeholder_for_maven_central() throws IOException {
+        try (Stream<Path> files = Files.walk(home.resolve("company"))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".pom")))
+                    .hasSizeGreaterThan(CentralBundleTest.LIBRARIES.size())
+                    .allSatisfy(pom -> assertThat(pom).content().doesNotContain("${central."));
         }
     }
 
