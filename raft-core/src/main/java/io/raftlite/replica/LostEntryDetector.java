@@ -30,11 +30,11 @@ final class LostEntryDetector {
     /** Returns the first index that the storage should have, and does not; empty if all is well. */
     OptionalLong end(long id, List<Entry> entries, Raft raft) {
         Open asked = open.remove(id);
+        if (asked == null || !entries.isEmpty()) {
+            return OptionalLong.empty();
+        }
         // A leader never truncates its log, and its first index is now after whatever it has compacted meanwhile.
-        boolean isLost = entries.isEmpty()
-                && asked != null
-                && raft.leadsIn(asked.term)
-                && asked.from >= raft.status().firstIndex();
+        boolean isLost = raft.leadsIn(asked.term) && asked.from >= raft.status().firstIndex();
         return isLost ? OptionalLong.of(asked.from) : OptionalLong.empty();
     }
 }
