@@ -67,7 +67,7 @@ import java.util.stream.Collectors;
  * <p>Each method blocks until it is done, for the client's timeout at most unless its comment says otherwise. It
  * throws a {@link RaftClientException} if it fails. Members are named by their ids, or by their names if these are
  * unique. A change that may have been made is never sent again: after an {@link OutcomeUnknown}, check
- * {@link #members()}. Do not call these methods in a callback on a thread of the client.
+ * {@link #members()}.
  */
 public final class ClusterAdmin {
     private static final long POLL_MILLIS = 100;
