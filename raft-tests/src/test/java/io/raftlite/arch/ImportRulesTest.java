@@ -100,7 +100,12 @@ final class ImportRulesTest {
             .that()
             .resideInAnyPackage(REPLICA, VERSION)
             .should()
-            .onlyDependOnClassesThat(areAmong(with(OF_A_REPLICA, "java.security.MessageDigest", CORE, REPLICA)));
+            .onlyDependOnClassesThat(areAmong(with(
+                    OF_A_REPLICA,
+                    "java.security.MessageDigest",
+                    "java.security.NoSuchAlgorithmException",
+                    CORE,
+                    REPLICA)));
 
     @ArchTest
     static final ArchRule the_bootstrap_rule_needs_no_more_than_a_replica = classes()
