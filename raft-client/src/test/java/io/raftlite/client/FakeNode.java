@@ -222,6 +222,11 @@ public final class FakeNode implements AutoCloseable {
         return new Response(0, "");
     }
 
+    /** Stands for a response that never comes. */
+    public static Response silent() {
+        return new Response(SILENT, "");
+    }
+
     /** Makes a response to a command of a batch that is of a kind which no client knows yet. */
     public static Response newer() {
         return new Response(NEWER, "{}");
@@ -251,7 +256,7 @@ public final class FakeNode implements AutoCloseable {
 
     /** Leaves the requests for a path without a response, until this node is closed. */
     public FakeNode silentFor(String path) {
-        return on(path, new Response(SILENT, "")).timed(path);
+        return on(path, silent()).timed(path);
     }
 
     /** Lets the requests for a path time out as they would in production. */

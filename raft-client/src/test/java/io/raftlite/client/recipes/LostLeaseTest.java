@@ -9,6 +9,7 @@ import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.Handles;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Set;
@@ -43,6 +44,24 @@ class LostLeaseTest {
         client.close();
 
         assertThatThrownBy(permit::join).cause().hasMessageContaining("closed");
+    }
+
+    @Test
+    void a_registration_does_not_trust_its_old_lease_while_its_key_may_have_moved_to_a_new_one() throws Exception {
+        node.on("/api/v1/txn", new Response(200, "{\"success\":true,\"results\":[],\"index\":5}"));
+        Registration here = Registration.withValue(client, "services", "a", "idle", HOUR);
+        assertThat(here.isRegistered()).isTrue();
+        // The client repeats the update until a node refuses it. The write that follows has a new lease.
+        node.on(
+                "/api/v1/txn",
+                FakeNode.problem(504, "outcome-unknown", "unknown", false),
+                FakeNode.problem(403, "forbidden", "not-applied", false),
+                FakeNode.silent());
+
+        assertThatThrownBy(() -> here.update("busy")).isInstanceOf(RaftClientException.OutcomeUnknown.class);
+        node.awaitSilenced();
+
+        assertThat(here.isRegistered()).isFalse();
     }
 
     @Test
