@@ -163,7 +163,9 @@ final class CallCostChecker {
         int groups = run.stores().size();
         int nodes = run.nodes().size();
         return switch (kind) {
-            case REQUESTS_FOR_CALLS -> window.calls;
+            // The connections of the warm-up may all lead through a balancer to the leader. So the client learns the
+            // leader's own address only when a later one leads to a follower: from one redirect.
+            case REQUESTS_FOR_CALLS -> window.calls + (run.plan().access().hasBalancer() ? groups : 0);
             case RENEWALS ->
                 window.renewedLeases.stream()
                         .mapToLong(lease -> times(ttlNanos.get(lease) / RENEWALS_PER_TTL))
