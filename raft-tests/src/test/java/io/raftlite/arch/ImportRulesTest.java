@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
@@ -247,17 +248,14 @@ final class ImportRulesTest {
                     WIRE,
                     CODEC)));
 
-    @ArchTest
-    static final ArchRule the_deterministic_packages_have_no_clock_no_thread_and_no_randomness = noClasses()
-            .that()
-            .resideInAnyPackage(
+    private static final DescribedPredicate<JavaClass> IS_DETERMINISTIC = JavaClass.Predicates.resideInAnyPackage(
                     CORE, REPLICA, BOOTSTRAP, DRIVER, WIRE, SIM, EVENTS, SCENARIO, EXPLORE, CODEC, PLACEMENT)
-            .and()
             // This class exposes state machines that read the clock; no simulated run depends on it.
-            .doNotHaveFullyQualifiedName(SIM + ".WallClockWaiter")
-            .and()
-            // This class only asks about the thread that calls it. It starts no thread, and never waits.
-            .doNotHaveFullyQualifiedName(DRIVER + ".SerialTasks")
+            .and(DescribedPredicate.not(HasName.Predicates.name(SIM + ".WallClockWaiter")));
+
+    @ArchTest
+    static final ArchRule the_deterministic_packages_have_no_clock_and_no_randomness = noClasses()
+            .that(IS_DETERMINISTIC)
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()
@@ -266,7 +264,17 @@ final class ImportRulesTest {
             .callMethod(System.class, "identityHashCode", Object.class)
             .orShould()
             .dependOnClassesThat()
-            .belongToAnyOf(Thread.class, Random.class, ThreadLocalRandom.class);
+            .belongToAnyOf(Random.class, ThreadLocalRandom.class);
+
+    @ArchTest
+    static final ArchRule the_deterministic_packages_have_no_thread = noClasses()
+            .that(IS_DETERMINISTIC)
+            .and()
+            // This class only asks about the thread that calls it. It starts no thread, and never waits.
+            .doNotHaveFullyQualifiedName(DRIVER + ".SerialTasks")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Thread.class);
 
     /**
      * Other code may block the JVM's common threads for long. With two processors, the common pool starts a thread for
