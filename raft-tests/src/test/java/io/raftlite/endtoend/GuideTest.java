@@ -96,10 +96,11 @@ class GuideTest {
 
     @Test
     @Tag("long")
-    void the_commands_of_the_guide_run() throws Exception {
+    void the_command_that_replays_a_seed_writes_its_page() throws Exception {
         String path = Path.of(Jars.java()).getParent() + File.pathSeparator + System.getenv("PATH");
         String root = SystemCommand.quoted(List.of(Jars.root().toString()));
-        for (String block : guide.blocks("sh")) {
+        Readme replay = Readme.read("raft-node/docs/internals/simulation.md").section("The page of a seed");
+        for (String block : replay.blocks("sh")) {
             String commands = block.lines()
                     .filter(line -> !line.startsWith("mvn "))
                     .collect(Collectors.joining("\n"))

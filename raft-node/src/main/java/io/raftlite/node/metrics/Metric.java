@@ -72,7 +72,7 @@ enum Metric {
 
     COMMANDS(
             "raft_commands_total",
-            "Commands that the node gave to its replica, by outcome; replayed ones had been applied before.",
+            "Commands that the node was asked to append to the log, by outcome; replayed means a retry.",
             "outcome"),
     TASK_FAILURES(
             "raft_leader_task_failures_total",
