@@ -46,10 +46,14 @@ class LostLeaseTest {
         assertThatThrownBy(permit::join).cause().hasMessageContaining("closed");
     }
 
+    private Registration register() {
+        node.on("/api/v1/txn", new Response(200, "{\"success\":true,\"results\":[],\"index\":5}"));
+        return Registration.withValue(client, "services", "a", "idle", HOUR);
+    }
+
     @Test
     void a_registration_does_not_trust_its_old_lease_while_its_key_may_have_moved_to_a_new_one() throws Exception {
-        node.on("/api/v1/txn", new Response(200, "{\"success\":true,\"results\":[],\"index\":5}"));
-        Registration here = Registration.withValue(client, "services", "a", "idle", HOUR);
+        Registration here = register();
         assertThat(here.isRegistered()).isTrue();
         // The client repeats the update until a node refuses it. The write that follows has a new lease.
         node.on(
@@ -62,6 +66,32 @@ class LostLeaseTest {
         node.awaitSilenced();
 
         assertThat(here.isRegistered()).isFalse();
+    }
+
+    @Test
+    void a_registration_trusts_its_old_lease_again_when_the_write_under_a_new_one_is_refused() {
+        Registration here = register();
+        node.on(
+                "/api/v1/txn",
+                FakeNode.problem(504, "outcome-unknown", "unknown", false),
+                FakeNode.problem(403, "forbidden", "not-applied", false));
+
+        assertThatThrownBy(() -> here.update("busy")).isInstanceOf(RaftClientException.OutcomeUnknown.class);
+        // The registration, two attempts of the update, and the first write under a new lease.
+        await().atMost(FakeNode.LONG).until(() -> node.received("/api/v1/txn").size() >= 4);
+
+        await().atMost(FakeNode.LONG).until(here::isRegistered);
+    }
+
+    @Test
+    void a_registration_stays_registered_during_an_update_under_its_own_lease() throws Exception {
+        Registration here = register();
+        node.on("/api/v1/txn", FakeNode.silent());
+
+        var unused = CompletableFuture.runAsync(() -> here.update("busy"), task -> new Thread(task).start());
+        node.awaitSilenced();
+
+        assertThat(here.isRegistered()).isTrue();
     }
 
     @Test
