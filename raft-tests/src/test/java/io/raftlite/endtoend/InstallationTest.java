@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.w3c.dom.Document;
 
 /**
  * Runs the documents' commands that build and install, as printed, in a clone of the last commit. Then builds projects
@@ -90,8 +93,16 @@ class InstallationTest {
         try (Stream<Path> files = Files.walk(home.resolve("company"))) {
             assertThat(files.filter(file -> file.toString().endsWith(".pom")))
                     .hasSizeGreaterThan(CentralBundleTest.LIBRARIES.size())
-                    .allSatisfy(pom -> assertThat(pom).content().doesNotContain("${central."));
+                    .allSatisfy(pom -> assertThat(pom).content().doesNotContain("${central."))
+                    .allSatisfy(pom -> assertThat(centralFields(pom)).isEqualTo("0"));
         }
+    }
+
+    /** Counts the fields that have a value only for Maven Central. */
+    private static String centralFields(Path pom) throws Exception {
+        Document document =
+                DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());
+        return XPathFactory.newInstance().newXPath().evaluate("count(/*/url | /*/scm | /*/developers)", document);
     }
 
     @Test

@@ -235,6 +235,8 @@ class WatchTest {
         assertThat(response.statusCode()).isEqualTo(410);
         JsonObject problem = problem(response);
         assertThat(problem.get("code").getAsString()).isEqualTo("history-gone");
+        // A watch without an index would miss what changes between the read and its start.
+        assertThat(problem.get("hint").getAsString()).contains("X-Raft-Index");
         try (WatchStream watch = WatchStream.open(url, "?key=a&from=" + problem.get("oldest"))) {
             long next = submit("SET a=2");
             assertThat(watch.next()).isEqualTo(next + " a=2");
