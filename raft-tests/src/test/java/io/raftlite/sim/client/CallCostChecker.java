@@ -163,8 +163,8 @@ final class CallCostChecker {
         int groups = run.stores().size();
         int nodes = run.nodes().size();
         return switch (kind) {
-            // The connections of the warm-up may all lead through a balancer to the leader. So the client learns the
-            // leader's own address only when a later one leads to a follower: from one redirect.
+            // The connections of the warm-up may all lead through a balancer to the leader. So the client learns that
+            // it needs another route only when a later one leads to a follower: from one redirect.
             case REQUESTS_FOR_CALLS -> window.calls + (run.plan().access().hasBalancer() ? groups : 0);
             case RENEWALS ->
                 window.renewedLeases.stream()
