@@ -152,10 +152,7 @@ final class RecoveryChecker {
                 .toList();
         for (GroupCopy rival : rivals) {
             long nanos = copy.host.uptimeNanos();
-            // An empty node only joins the cluster of the plan, so it has nothing to hold back. A process that could
-            // not ask may have applied the plan, and failed before it opened the copy.
-            boolean couldAsk = copy.durableIndex > 0
-                    && !copy.host.hadAtStart(cluster)
+            boolean couldAsk = isAppliedByThisProcess(copy, cluster)
                     && !rival.host.hasDiskFault()
                     && !copy.host.hasDiskFault()
                     && rival.logId != 0
@@ -172,6 +169,14 @@ final class RecoveryChecker {
         }
     }
 
+    /**
+     * An empty node only joins the cluster of the plan, so it has nothing to hold back. An earlier process that could not ask may have
+     * applied the plan, and failed before it opened the copy.
+     */
+    private static boolean isAppliedByThisProcess(GroupCopy copy, String cluster) {
+        return copy.durableIndex > 0 && !copy.host.hadAtStart(cluster);
+    }
+
     /** A copy knows its members, and the founders in its flags, also those that were removed. */
     private boolean knowsAddress(GroupCopy copy, NodeId node) {
         return copy.status.configuration().contains(node)
@@ -183,11 +188,11 @@ final class RecoveryChecker {
         recoveredAlone = lost;
     }
 
-    private void requireNoRecoveredRival(GroupCopy copy) {
+    private void requireNoRecoveredRival(GroupCopy copy, String cluster) {
         LifecycleHost rival = recoveredAlone;
         boolean couldAsk = rival != null
                 && copy.group == checker.root()
-                && copy.durableIndex > 0
+                && isAppliedByThisProcess(copy, cluster)
                 && !rival.hasDiskFault()
                 && !copy.host.hasDiskFault()
                 && knowsAddress(copy, rival.id())
@@ -299,7 +304,7 @@ final class RecoveryChecker {
             if (overtaken.contains(cluster)) {
                 appliesOvertaken(before, cluster);
             }
-            requireNoRecoveredRival(before);
+            requireNoRecoveredRival(before, cluster);
             isolated.remove(before);
             noteKept(before);
             recovered.put(cluster, before.group);
