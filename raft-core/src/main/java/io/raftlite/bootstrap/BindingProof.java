@@ -12,27 +12,27 @@ import java.util.stream.Stream;
  * What the members of a cluster know of the binding recoveries that have left them out. A recovery binds if its survivor has first asked
  * them, and has found neither a leader nor a quorum.
  *
- * <p>A reinstatement outranks the recovered copies that it names, and no other. The list only grows, and an outranked copy stays so. Hence
+ * <p>A reinstatement outranks the recoveries that it names, and no other. The list only grows, and an outranked recovery stays so. Hence
  * members agree in whichever order they {@linkplain #merge merge} their lists, and a member that was down brings no old proof back:
  *
  * <pre>
  *   A, B   1 1 1 2 2    are left behind by S, and reinstated
  *   S      1 1          was recovered by mistake; its proof is outranked for good
- *   S      1 1 1 2      is back from an image, and has caught up; a recovery of this copy binds
+ *   S      1 1          is back from an image; a second recovery of the same entries has another stamp, and binds
  *   T      1            has been cut off; a recovery of this copy binds too
  * </pre>
  *
- * @param survivors the one with the latest entry first
+ * @param survivors the one with the latest stamp first
  */
 public record BindingProof(List<Survivor> survivors) {
 
-    /** Limits the header and the file. The copies with the oldest entries are forgotten first. */
+    /** Limits the header and the file. The recoveries with the oldest stamps are forgotten first. */
     private static final int MAX_SURVIVORS = 32;
 
     private static final String BINDS = "binds";
     private static final String OUTRANKED = "outranked";
 
-    private static final Comparator<Survivor> LATEST_FIRST = Comparator.comparing(Survivor::last)
+    private static final Comparator<Survivor> LATEST_FIRST = Comparator.comparing(Survivor::stamp)
             .thenComparingLong(Survivor::disk)
             .reversed();
 
@@ -42,9 +42,10 @@ public record BindingProof(List<Survivor> survivors) {
      * A copy that was recovered.
      *
      * @param disk its incarnation
-     * @param last the last entry of this log that it had
+     * @param stamp tells the recoveries of one disk apart. Its term is that of the copy's last entry. Its index is the time in milliseconds
+     *     at which the recovery began to bind; before release 1.10, it was the index of that entry
      */
-    public record Survivor(long disk, EntryId last, boolean isOutranked) {}
+    public record Survivor(long disk, EntryId stamp, boolean isOutranked) {}
 
     public BindingProof {
         Map<Survivor, Survivor> byCopy = new TreeMap<>(LATEST_FIRST);
@@ -53,8 +54,8 @@ public record BindingProof(List<Survivor> survivors) {
     }
 
     /** Returns the proof that a survivor gives. */
-    public static BindingProof of(long disk, EntryId last) {
-        return new BindingProof(List.of(new Survivor(disk, last, false)));
+    public static BindingProof of(long disk, EntryId stamp) {
+        return new BindingProof(List.of(new Survivor(disk, stamp, false)));
     }
 
     /**
@@ -86,7 +87,7 @@ public record BindingProof(List<Survivor> survivors) {
         return String.join(
                 ",",
                 survivors.stream()
-                        .map(one -> one.disk + ":" + one.last.index() + ":" + one.last.term() + ":"
+                        .map(one -> one.disk + ":" + one.stamp.index() + ":" + one.stamp.term() + ":"
                                 + (one.isOutranked ? OUTRANKED : BINDS))
                         .toList());
     }
@@ -113,7 +114,7 @@ public record BindingProof(List<Survivor> survivors) {
     /** Outranks all survivors in this proof. */
     public BindingProof reinstated() {
         return new BindingProof(survivors.stream()
-                .map(one -> new Survivor(one.disk, one.last, true))
+                .map(one -> new Survivor(one.disk, one.stamp, true))
                 .toList());
     }
 

@@ -8,7 +8,7 @@ import io.raftlite.EntryId;
  * @param recoveries how often the log on that disk was recovered from a lost majority
  * @param isPending whether the last recovery has had no leader yet. It can still be withdrawn, so it binds nobody; but a drill of release 1.7 may get
  *     its leader just while production restarts, so it is overruled already
- * @param bindsAt the {@link BindingProof.Survivor#last} entry of a binding recovery; else {@link EntryId#ZERO}
+ * @param bindsAt the {@link BindingProof.Survivor#stamp} of a binding recovery; else {@link EntryId#ZERO}
  */
 public record PeerDisk(long incarnation, long recoveries, boolean isPending, EntryId bindsAt) {
 

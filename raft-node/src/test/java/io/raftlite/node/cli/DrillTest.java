@@ -19,6 +19,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -151,6 +152,29 @@ class DrillTest {
     }
 
     @Test
+    void a_second_recovery_of_the_same_image_stops_the_reinstated_voter_again() throws Exception {
+        foundAndStopStandby(false);
+        Path image = Files.createDirectory(directory.resolve("image"));
+        try (Stream<Path> files = Files.list(directory.resolve("S"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, image.resolve(file.getFileName()));
+            }
+        }
+        split("S");
+        awaitBody("A", "/api/v1/status", "no-leader");
+        nodes.close();
+        offline(0, "A", Stream.of("reinstate"));
+        startProduction();
+        write("A", "reinstated");
+        Files.move(directory.resolve("S"), directory.resolve("mistake"));
+        Files.move(image, directory.resolve("S"));
+
+        split("S");
+
+        awaitBody("A", "/api/v1/status", "left-behind");
+    }
+
+    @Test
     void a_recovery_at_another_address_stops_no_leader() throws Exception {
         foundAndStopStandby(false);
 
@@ -276,14 +300,13 @@ class DrillTest {
     }
 
     private String recover(int exitCode, String... options) {
+        return offline(exitCode, "S", Stream.concat(Stream.of("recover", "--yes"), Stream.of(options)));
+    }
+
+    private String offline(int exitCode, String node, Stream<String> command) {
         StringWriter text = new StringWriter();
         String[] arguments = Stream.concat(
-                        Stream.of(
-                                "recover",
-                                "--yes",
-                                "--data",
-                                directory.resolve("S").toString()),
-                        Stream.of(options))
+                        command, Stream.of("--data", directory.resolve(node).toString()))
                 .toArray(String[]::new);
         int result = NodeProgram.run(new PrintWriter(text), new PrintWriter(text), arguments);
         assertThat(result).as(text.toString()).isEqualTo(exitCode);

@@ -353,6 +353,10 @@ final class LifecycleSplits {
             image.host().takeDisk(image);
             checker.assign(image.host(), Side.OLD);
         }
+        if (random.happens(0.3)) {
+            // The images are a cold standby, so the next recovery begins with the same entries as the last.
+            return true;
+        }
         nodes.start(survivors);
         requireWrites("a former survivor does not follow the reinstated side", survivors);
         awaitSurvivorsLeader();

@@ -43,7 +43,8 @@ record IdentityFile(Birth birth, long incarnation, Optional<QuorumRecovery> reco
 
     /** See {@link QuorumRecovery#asBinding}. */
     IdentityFile asBinding() {
-        return new IdentityFile(birth, incarnation, recovery.map(QuorumRecovery::asBinding));
+        return new IdentityFile(
+                birth, incarnation, recovery.map(pending -> pending.asBinding(System.currentTimeMillis())));
     }
 
     String encode() {

@@ -7,6 +7,7 @@ import io.raftlite.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -33,7 +34,12 @@ record QuorumRecovery(
     static final String UNCHECKED = " proof=unchecked";
 
     private static final String BINDING = " proof=binding";
-    private static final Pattern BINDING_LINE = Pattern.compile("cluster=(\\S+) " + LAST.pattern() + BINDING);
+
+    /** Releases before 1.10 neither write nor read this field. */
+    private static final String BINDING_SINCE = " proof-millis=";
+
+    private static final Pattern PROOF = Pattern.compile(BINDING + "(?:" + BINDING_SINCE + "(\\d+))?");
+    private static final Pattern BINDING_LINE = Pattern.compile("cluster=(\\S+) " + LAST.pattern() + PROOF.pattern());
     private static final String ELECTION = "first-election";
     private static final String ALL = "all";
 
@@ -145,29 +151,35 @@ record QuorumRecovery(
         return new QuorumRecovery(cluster, configuration, lines, needsAllVotes, former);
     }
 
-    /** Returns this recovery after the former members were asked, and had neither a leader nor a quorum. */
-    QuorumRecovery asBinding() {
-        List<String> lines =
-                audit.stream().map(line -> line.replace(UNCHECKED, BINDING)).toList();
+    /** Returns this recovery after the former members were asked at {@code millis}, and had neither a leader nor a quorum. */
+    QuorumRecovery asBinding(long millis) {
+        List<String> lines = audit.stream()
+                .map(line -> line.replace(UNCHECKED, BINDING + BINDING_SINCE + millis))
+                .toList();
         return new QuorumRecovery(cluster, configuration, lines, needsAllVotes, former);
     }
 
     /** Returns the lines in the form that programs parse, which has no state of the proof. */
     List<String> history() {
         return audit.stream()
-                .map(line -> line.replace(UNCHECKED, "").replace(BINDING, ""))
+                .map(line -> PROOF.matcher(line.replace(UNCHECKED, "")).replaceAll(""))
                 .toList();
     }
 
-    /** Returns the last entry of each former cluster whose members the proof binds, by its id. */
+    /** Returns the {@link io.raftlite.bootstrap.BindingProof.Survivor#stamp} for each former cluster whose members the proof binds, by its id. */
     Map<String, EntryId> binding() {
         Map<String, EntryId> binding = new TreeMap<>();
         audit.stream()
                 .map(BINDING_LINE::matcher)
                 .filter(Matcher::find)
-                .forEach(line -> binding.put(
-                        line.group(1), new EntryId(Long.parseLong(line.group(2)), Long.parseLong(line.group(3)))));
+                .forEach(line -> binding.put(line.group(1), stamp(line)));
         return binding;
+    }
+
+    /** A proof from before release 1.10 keeps its last index, because the old members may have outranked it under that stamp. */
+    private static EntryId stamp(Matcher line) {
+        String millisOrIndex = Objects.requireNonNullElse(line.group(4), line.group(2));
+        return new EntryId(Long.parseLong(millisOrIndex), Long.parseLong(line.group(3)));
     }
 
     /** Returns the ids of the members before each recovery. */

@@ -206,6 +206,29 @@ class OfflineDataTest {
     }
 
     @Test
+    void two_recoveries_of_the_same_entries_give_different_proofs() throws Exception {
+        RecoveryPlan plan = recover(List.of(A));
+        QuorumRecovery unchecked = plan.identity().recovery().orElseThrow();
+
+        QuorumRecovery first = unchecked.asBinding(7_000);
+
+        assertThat(first.binding()).isEqualTo(Map.of(plan.oldCluster(), new EntryId(7_000, 6)));
+        assertThat(unchecked.asBinding(8_000).binding()).isEqualTo(Map.of(plan.oldCluster(), new EntryId(8_000, 6)));
+        assertThat(first.asBinding(8_000)).as("a restart keeps the proof").isEqualTo(first);
+        assertThat(first.history()).isEqualTo(unchecked.history());
+        assertThat(first.formerMembers()).isEqualTo(unchecked.formerMembers());
+    }
+
+    @Test
+    void a_proof_of_release_1_9_stays_the_same() {
+        String line = "time=now cluster=old last-index=36 last-term=6 proof=binding members=A,B";
+        QuorumRecovery earlier = new QuorumRecovery("new", RecordedDirectory.CHANGED, List.of(line));
+
+        assertThat(earlier.asBinding(7_000).binding()).isEqualTo(Map.of("old", new EntryId(36, 6)));
+        assertThat(earlier.history()).containsExactly("time=now cluster=old last-index=36 last-term=6 members=A,B");
+    }
+
+    @Test
     void all_survivors_compute_the_same_cluster_id() throws Exception {
         RecoveryPlan onA = recover(List.of(A, B));
         Birth birthOfB = new Birth("raft", RecordedDirectory.BIRTH.cluster(), B, RecordedDirectory.BIRTH.initial());
