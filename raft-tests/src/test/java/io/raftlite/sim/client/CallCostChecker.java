@@ -163,9 +163,7 @@ final class CallCostChecker {
         int groups = run.stores().size();
         int nodes = run.nodes().size();
         return switch (kind) {
-            // The connections of the warm-up may all lead through a balancer to the leader. So the client learns that
-            // it needs another route only when a later one leads to a follower: from one redirect.
-            case REQUESTS_FOR_CALLS -> window.calls + (run.plan().access().hasBalancer() ? groups : 0);
+            case REQUESTS_FOR_CALLS -> window.calls + (mayBeRedirectedLate() ? groups : 0);
             case RENEWALS ->
                 window.renewedLeases.stream()
                         .mapToLong(lease -> times(ttlNanos.get(lease) / RENEWALS_PER_TTL))
@@ -177,6 +175,15 @@ final class CallCostChecker {
             case SUBSCRIPTIONS -> groups * times(REVIEW_NANOS) * REQUESTS_PER_MOVE;
             case BATCH_STREAMS -> nodes;
         };
+    }
+
+    /**
+     * The connections of the warm-up may all lead through a balancer to the leader. So the client learns that it needs another route only
+     * when a later one leads to a follower: from one redirect. With {@code onlyEndpoints}, it knows its route from the start.
+     */
+    private boolean mayBeRedirectedLate() {
+        ClientPlan.Access access = run.plan().access();
+        return access.hasBalancer() && access != ClientPlan.Access.ONLY_BALANCER;
     }
 
     /** Returns how often something with a period may happen in the window, whose last calls may end a second late. */
