@@ -198,7 +198,8 @@ class CentralBundleTest {
                 Files.write(home.resolve("signed"), bytes).toString());
     }
 
-    private static String read(Path pom, String path) throws Exception {
+    /** Evaluates an XPath expression at the root element of a POM. */
+    static String read(Path pom, String path) throws Exception {
         try (var in = Files.newInputStream(pom)) {
             Document document =
                     DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(in);

@@ -12,8 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.w3c.dom.Document;
 
 /**
  * Runs the documents' commands that build and install, as printed, in a clone of the last commit. Then builds projects
@@ -94,15 +91,10 @@ class InstallationTest {
             assertThat(files.filter(file -> file.toString().endsWith(".pom")))
                     .hasSizeGreaterThan(CentralBundleTest.LIBRARIES.size())
                     .allSatisfy(pom -> assertThat(pom).content().doesNotContain("${central."))
-                    .allSatisfy(pom -> assertThat(centralFields(pom)).isEqualTo("0"));
+                    .allSatisfy(pom -> assertThat(CentralBundleTest.read(pom, "count(url | scm | developers)"))
+                            .as("fields for Maven Central in %s", pom)
+                            .isEqualTo("0"));
         }
-    }
-
-    /** Counts the fields that have a value only for Maven Central. */
-    private static String centralFields(Path pom) throws Exception {
-        Document document =
-                DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());
-        return XPathFactory.newInstance().newXPath().evaluate("count(/*/url | /*/scm | /*/developers)", document);
     }
 
     @Test
