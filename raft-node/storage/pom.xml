@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.raftlite</groupId>
         <artifactId>raft-lite</artifactId>
-        <version>1.10.0-SNAPSHOT</version>
+        <version>1.10.0</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
 

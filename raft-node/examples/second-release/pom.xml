@@ -15,7 +15,7 @@
             <dependency>
                 <groupId>io.raftlite</groupId>
                 <artifactId>raft-bom</artifactId>
-                <version>1.10.0-SNAPSHOT</version>
+                <version>1.10.0</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>

@@ -5,7 +5,7 @@ import java.util.Objects;
 /** The release of Raft Lite. It is compiled in, because the manifest of an application's jar has that application's version. */
 public final class Release {
     /** The version in the POM; {@code ReleaseTest} compares them. */
-    static final String NUMBER = "1.10.0-SNAPSHOT";
+    static final String NUMBER = "1.10.0";
 
     private Release() {}
 
