@@ -18,15 +18,15 @@ import java.util.stream.Stream;
  * <pre>
  *   A, B   1 1 1 2 2    are left behind by S, and reinstated
  *   S      1 1          was recovered by mistake; its proof is outranked for good
- *   S      1 1          is back from an image; a second recovery of the same entries has another stamp, and binds
+ *   S      1 1          is back from an image; a second recovery binds, although the entries are the same
  *   T      1            has been cut off; a recovery of this copy binds too
  * </pre>
  *
- * @param survivors the one with the latest stamp first
+ * @param survivors ordered by their stamps: the highest term first, and within a term the latest time
  */
 public record BindingProof(List<Survivor> survivors) {
 
-    /** Limits the header and the file. The recoveries with the oldest stamps are forgotten first. */
+    /** Limits the header and the file. The recoveries at the end of the list are forgotten first. */
     private static final int MAX_SURVIVORS = 32;
 
     private static final String BINDS = "binds";
@@ -39,18 +39,18 @@ public record BindingProof(List<Survivor> survivors) {
     public static final BindingProof NONE = new BindingProof(List.of());
 
     /**
-     * A copy that was recovered.
+     * One recovery of a copy.
      *
-     * @param disk its incarnation
+     * @param disk the copy's incarnation
      * @param stamp tells the recoveries of one disk apart. Its term is that of the copy's last entry. Its index is the time in milliseconds
-     *     at which the recovery began to bind; before release 1.10, it was the index of that entry
+     *     at which the recovery began to bind. Releases 1.8 and 1.9 use the index of the last entry, and forward any other number unchanged
      */
     public record Survivor(long disk, EntryId stamp, boolean isOutranked) {}
 
     public BindingProof {
-        Map<Survivor, Survivor> byCopy = new TreeMap<>(LATEST_FIRST);
-        survivors.forEach(next -> byCopy.merge(next, next, (one, other) -> one.isOutranked ? one : other));
-        survivors = byCopy.values().stream().limit(MAX_SURVIVORS).toList();
+        Map<Survivor, Survivor> byRecovery = new TreeMap<>(LATEST_FIRST);
+        survivors.forEach(next -> byRecovery.merge(next, next, (one, other) -> one.isOutranked ? one : other));
+        survivors = byRecovery.values().stream().limit(MAX_SURVIVORS).toList();
     }
 
     /** Returns the proof that a survivor gives. */

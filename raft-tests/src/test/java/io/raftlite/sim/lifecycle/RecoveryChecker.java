@@ -170,8 +170,8 @@ final class RecoveryChecker {
     }
 
     /**
-     * An empty node only joins the cluster of the plan, so it has nothing to hold back. An earlier process that could not ask may have
-     * applied the plan, and failed before it opened the copy.
+     * Returns whether the running process has applied the plan. An empty node only joins the cluster of the plan. And an earlier process
+     * that could not ask may have applied the plan, and failed before it opened the copy.
      */
     private static boolean isAppliedByThisProcess(GroupCopy copy, String cluster) {
         return copy.durableIndex > 0 && !copy.host.hadAtStart(cluster);

@@ -7,7 +7,6 @@ import io.raftlite.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -34,12 +33,9 @@ record QuorumRecovery(
     static final String UNCHECKED = " proof=unchecked";
 
     private static final String BINDING = " proof=binding";
-
-    /** Releases before 1.10 neither write nor read this field. */
-    private static final String BINDING_SINCE = " proof-millis=";
-
-    private static final Pattern PROOF = Pattern.compile(BINDING + "(?:" + BINDING_SINCE + "(\\d+))?");
-    private static final Pattern BINDING_LINE = Pattern.compile("cluster=(\\S+) " + LAST.pattern() + PROOF.pattern());
+    private static final Pattern UNCHECKED_LINE = Pattern.compile("cluster=(\\S+) " + LAST.pattern() + UNCHECKED);
+    private static final Pattern BINDING_LINE = Pattern.compile("cluster=(\\S+) " + LAST.pattern() + BINDING);
+    private static final Pattern STAMP = Pattern.compile(" proof-cluster=\\S+ " + LAST.pattern());
     private static final String ELECTION = "first-election";
     private static final String ALL = "all";
 
@@ -151,10 +147,17 @@ record QuorumRecovery(
         return new QuorumRecovery(cluster, configuration, lines, needsAllVotes, former);
     }
 
-    /** Returns this recovery after the former members were asked at {@code millis}, and had neither a leader nor a quorum. */
+    /**
+     * Returns this recovery after the former members were asked at {@code millis}, and had neither a leader nor a quorum.
+     *
+     * <p>The stamp repeats the keys of the last entry, because releases 1.8 and 1.9 send the values that precede {@code proof=binding}. If
+     * a rollback changed the proof, a recovery that the operator has undone would stop the old members again.
+     */
     QuorumRecovery asBinding(long millis) {
+        String stamped = "cluster=$1 last-index=$2 last-term=$3 proof-cluster=$1 last-index=" + millis + " last-term=$3"
+                + BINDING;
         List<String> lines = audit.stream()
-                .map(line -> line.replace(UNCHECKED, BINDING + BINDING_SINCE + millis))
+                .map(line -> UNCHECKED_LINE.matcher(line).replaceFirst(stamped))
                 .toList();
         return new QuorumRecovery(cluster, configuration, lines, needsAllVotes, former);
     }
@@ -162,7 +165,8 @@ record QuorumRecovery(
     /** Returns the lines in the form that programs parse, which has no state of the proof. */
     List<String> history() {
         return audit.stream()
-                .map(line -> PROOF.matcher(line.replace(UNCHECKED, "")).replaceAll(""))
+                .map(line -> line.replace(UNCHECKED, "").replace(BINDING, ""))
+                .map(line -> STAMP.matcher(line).replaceAll(""))
                 .toList();
     }
 
@@ -172,14 +176,9 @@ record QuorumRecovery(
         audit.stream()
                 .map(BINDING_LINE::matcher)
                 .filter(Matcher::find)
-                .forEach(line -> binding.put(line.group(1), stamp(line)));
+                .forEach(line -> binding.put(
+                        line.group(1), new EntryId(Long.parseLong(line.group(2)), Long.parseLong(line.group(3)))));
         return binding;
-    }
-
-    /** A proof from before release 1.10 keeps its last index, because the old members may have outranked it under that stamp. */
-    private static EntryId stamp(Matcher line) {
-        String millisOrIndex = Objects.requireNonNullElse(line.group(4), line.group(2));
-        return new EntryId(Long.parseLong(millisOrIndex), Long.parseLong(line.group(3)));
     }
 
     /** Returns the ids of the members before each recovery. */

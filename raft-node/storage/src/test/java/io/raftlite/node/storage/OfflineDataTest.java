@@ -220,6 +220,39 @@ class OfflineDataTest {
     }
 
     @Test
+    void the_stamp_is_the_time_of_day_where_release_1_9_reads_the_proof() throws Exception {
+        RecoveryPlan plan = recover(List.of(A));
+        long before = System.currentTimeMillis();
+
+        QuorumRecovery bound = IdentityFile.decode(plan.identity().asBinding().encode())
+                .recovery()
+                .orElseThrow();
+
+        long millis =
+                bound.binding().getOrDefault(plan.oldCluster(), EntryId.ZERO).index();
+        assertThat(millis).isBetween(before, System.currentTimeMillis());
+        assertThat(bound.audit().get(0))
+                .contains("cluster=" + plan.oldCluster() + " last-index=" + millis
+                        + " last-term=6 proof=binding members=");
+        assertThat(bound.lost()).isEqualTo(new EntryId(100_036, 1_006));
+    }
+
+    @Test
+    void a_later_recovery_keeps_the_stamp_of_the_first() {
+        String line = "time=now cluster=old last-index=36 last-term=6 proof=unchecked members=A,B";
+        String first = new QuorumRecovery("mid", RecordedDirectory.CHANGED, List.of(line))
+                .asBinding(7_000)
+                .audit()
+                .get(0);
+
+        QuorumRecovery both =
+                new QuorumRecovery("new", RecordedDirectory.CHANGED, List.of(first, line.replace("old", "mid")));
+
+        assertThat(both.asBinding(8_000).binding())
+                .isEqualTo(Map.of("old", new EntryId(7_000, 6), "mid", new EntryId(8_000, 6)));
+    }
+
+    @Test
     void a_proof_of_release_1_9_stays_the_same() {
         String line = "time=now cluster=old last-index=36 last-term=6 proof=binding members=A,B";
         QuorumRecovery earlier = new QuorumRecovery("new", RecordedDirectory.CHANGED, List.of(line));
