@@ -47,6 +47,7 @@ final class LifecycleMutants {
             Map.entry("old members do not forward a proof", 16L),
             Map.entry("a restart makes a stored proof overrulable", 16L),
             Map.entry("a reinstatement outranks later recoveries", 154L),
+            Map.entry("two recoveries of one image give the same proof", 17991515280688L),
             Map.entry("a marked drill keeps the addresses of the old members", 16L),
             Map.entry("a second plan keeps the orders of the first", 64L));
 
@@ -245,6 +246,12 @@ final class LifecycleMutants {
                         "bootstrap/BindingProof.java",
                         "binding().isPresent();",
                         "survivors.stream().noneMatch(Survivor::isOutranked);",
+                        "a split ends"),
+                of(
+                        "two recoveries of one image give the same proof",
+                        "node/storage/IdentityFile.java",
+                        "asBinding(System.currentTimeMillis())",
+                        "asBinding(1)",
                         "a split ends"),
                 of(
                         "a second plan keeps the orders of the first",
