@@ -10,10 +10,10 @@ public record ReleaseCommit(String hash) {
 
     public static final ReleaseCommit RELEASE_1_6 = new ReleaseCommit("d2a57c65");
 
-    public static final ReleaseCommit RELEASE_1_9 = new ReleaseCommit("b8bcfcd5");
+    public static final ReleaseCommit RELEASE_1_10 = new ReleaseCommit("084aca1d7");
 
     /** The release with which this build must be compatible; another commit by {@code -Draft.earlier=COMMIT}. */
-    public static final ReleaseCommit LAST = new ReleaseCommit(System.getProperty("raft.earlier", RELEASE_1_9.hash));
+    public static final ReleaseCommit LAST = new ReleaseCommit(System.getProperty("raft.earlier", RELEASE_1_10.hash));
 
     /** Returns a file by its path in the repository; skips the test where the commit is not available. */
     public String read(String path) throws IOException, InterruptedException {
