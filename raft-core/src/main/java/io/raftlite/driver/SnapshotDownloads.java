@@ -50,7 +50,7 @@ final class SnapshotDownloads implements SnapshotFetcher {
                 requireWanted(fetch);
             });
             loop.call(replica -> replica.snapshotReceived(fetch.from(), fetch.session(), fetch.snapshot()));
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             logger.warn(
                     "{} [SNAPSHOT] could not fetch {} from {}: {}",
                     name,

@@ -234,7 +234,7 @@ final class ApplyQueue {
             }
             try {
                 work.run();
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 workers.loop().execute(() -> halt.accept(failure));
             }
         });
@@ -410,7 +410,7 @@ final class ApplyQueue {
             throw failed;
         } catch (RaftException refusal) {
             results.fail(read.future(), refusal);
-        } catch (RuntimeException | Error invalid) {
+        } catch (Throwable invalid) {
             results.fail(read.future(), Applier.rejected(invalid));
         }
     }
@@ -432,7 +432,7 @@ final class ApplyQueue {
                     workers.loop().execute(() -> snapshots.captured(captured));
                 } catch (Applier.ApplyFailedException failed) {
                     throw failed;
-                } catch (RuntimeException | Error failure) {
+                } catch (Throwable failure) {
                     Applier.throwIfFatal(failure);
                     workers.loop()
                             .execute(() -> snapshots.failed("the state machine could not capture its state", failure));

@@ -247,7 +247,7 @@ final class Database {
             }
         } catch (RefusedException refused) {
             refusal = Optional.of(refused.reason);
-        } catch (Exception | Error failure) {
+        } catch (Throwable failure) {
             refusal = Optional.of(failure);
         }
         openIn(store.current());
@@ -268,7 +268,7 @@ final class Database {
                 view.close();
             }
             return Optional.empty();
-        } catch (Exception | Error failure) {
+        } catch (Throwable failure) {
             return Optional.of(failure);
         }
     }

@@ -118,10 +118,8 @@ public interface DurableStateMachine extends StateMachine {
             } finally {
                 view.close();
             }
-        } catch (RuntimeException unchecked) {
-            throw unchecked;
         } catch (Exception failure) {
-            throw new IllegalStateException(failure);
+            throw failure instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(failure);
         }
     }
 

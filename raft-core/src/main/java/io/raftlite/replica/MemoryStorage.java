@@ -139,7 +139,7 @@ public final class MemoryStorage implements Storage {
         try {
             content.writeTo(out);
             add(snapshot, ByteBuffer.wrap(out.toByteArray()), isInLog);
-        } catch (IOException | RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             requester.saveFailed(snapshot, failure);
             return;
         }

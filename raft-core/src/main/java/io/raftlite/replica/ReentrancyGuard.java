@@ -18,7 +18,7 @@ final class ReentrancyGuard {
         isBusy = true;
         try {
             call.run();
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             hasFailed = true;
             throw failure;
         } finally {

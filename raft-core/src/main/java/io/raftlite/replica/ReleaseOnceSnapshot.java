@@ -37,7 +37,7 @@ final class ReleaseOnceSnapshot implements Snapshot {
                 isReleased = true;
                 content.release();
             }
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             logger.warn("the state machine could not release a snapshot", failure);
         }
     }

@@ -100,7 +100,7 @@ final class TimerProposer {
     private int awaitedVersion(ScheduledCommand<ByteBuffer> next) {
         try {
             return missingVersion(next);
-        } catch (RuntimeException | Error invalid) {
+        } catch (Throwable invalid) {
             // The proposal of the command reports that.
             Applier.throwIfFatal(invalid);
             return 0;
@@ -178,7 +178,7 @@ final class TimerProposer {
             if (missingVersion(due) != 0) {
                 return;
             }
-        } catch (RuntimeException | Error refusal) {
+        } catch (Throwable refusal) {
             Applier.throwIfFatal(refusal);
             if (repeats == 0 && !(refusal instanceof RaftException)) {
                 logger.warn("{} [STATE] the state machine refuses the command of its timer", config.name(), refusal);

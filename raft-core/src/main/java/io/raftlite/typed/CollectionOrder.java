@@ -86,7 +86,7 @@ final class CollectionOrder {
             }
             // A TreeMap compares its first key with itself.
             return keys.isEmpty() || comparator.compare(keys.get(0), keys.get(0)) == 0;
-        } catch (RuntimeException needsState) {
+        } catch (Exception needsState) {
             return false;
         }
     }

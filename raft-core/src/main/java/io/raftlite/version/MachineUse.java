@@ -2,7 +2,6 @@ package io.raftlite.version;
 
 import io.raftlite.EntryId;
 import io.raftlite.RecoveredState;
-import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -130,7 +129,7 @@ public final class MachineUse {
     private Optional<StateDigest> digest() {
         try {
             return Optional.of(StateDigest.of(EntryId.ZERO, Schema.NONE, state));
-        } catch (IOException | RuntimeException | Error noState) {
+        } catch (Throwable noState) {
             return Optional.empty();
         }
     }

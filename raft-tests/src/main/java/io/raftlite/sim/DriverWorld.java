@@ -117,7 +117,7 @@ final class DriverWorld {
                     return holds;
                 }
             }
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (Exception | AssertionError failure) {
             throw failures.withReport(failure);
         }
     }

@@ -50,7 +50,7 @@ final class FailureReporter {
             check.run();
         } catch (SimulationException failure) {
             remember(failure);
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (Exception | AssertionError failure) {
             remember(new SimulationException(failure.toString(), failure));
         }
     }
@@ -83,7 +83,7 @@ final class FailureReporter {
             T result = work.get();
             throwIfFailed();
             return result;
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw withReport(failure);
         }
     }

@@ -55,7 +55,7 @@ record FieldDifference(String path, String one, String other) {
                 if (found.isPresent()) {
                     return found;
                 }
-            } catch (ReflectiveOperationException | RuntimeException closed) {
+            } catch (Exception closed) {
                 // A named module need not open its records to the test kit.
                 return one.equals(other)
                         ? Optional.empty()

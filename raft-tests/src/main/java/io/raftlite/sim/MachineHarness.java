@@ -102,7 +102,7 @@ final class MachineHarness {
             return machine.declaredVersions().isEmpty() ? 1 : machine.versionNeededBy(readOnly(command.clone()));
         } catch (SimulationException broken) {
             throw broken;
-        } catch (RuntimeException refusal) {
+        } catch (Exception refusal) {
             return Integer.MAX_VALUE;
         }
     }
@@ -117,7 +117,7 @@ final class MachineHarness {
             machine.migrate(entry);
         } catch (SimulationException broken) {
             throw broken;
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException(
                     "migrate throws nothing, for every member would halt: it throws " + failure
                             + " at the rise to version " + entry.version(),
@@ -132,7 +132,7 @@ final class MachineHarness {
             return true;
         } catch (IllegalArgumentException | RaftException refusal) {
             return false;
-        } catch (RuntimeException other) {
+        } catch (Exception other) {
             throw new SimulationException(
                     "the check before the log refuses by IllegalArgumentException alone: it throws " + other + " at "
                             + describe(command),
@@ -147,7 +147,7 @@ final class MachineHarness {
             return true;
         } catch (IllegalArgumentException refusal) {
             return false;
-        } catch (RuntimeException other) {
+        } catch (Exception other) {
             throw new SimulationException(
                     "validate refuses by IllegalArgumentException alone: it throws " + other + " at "
                             + describe(command),
@@ -167,7 +167,7 @@ final class MachineHarness {
             result = Objects.requireNonNull(machine.apply(last, readOnly(command)), "no answer, not even an empty one");
         } catch (SimulationException broken) {
             throw broken;
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException(
                     "apply throws nothing at a command that validate lets through, for the node would halt: it throws "
                             + failure + " at " + describe(step.command()),
@@ -190,7 +190,7 @@ final class MachineHarness {
             return bytes(machine.query(timeMillis, readOnly(query.clone())));
         } catch (SimulationException broken) {
             throw broken;
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             return failure.getClass().getName().getBytes(StandardCharsets.UTF_8);
         }
     }
@@ -201,7 +201,7 @@ final class MachineHarness {
             return Objects.requireNonNull(machine.scheduledCommand(last), "the result is null")
                     .map(timer ->
                             new ScheduledCommand<>(timer.deadlineMillis(), ByteBuffer.wrap(bytes(timer.command()))));
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException(
                     "scheduledCommand throws nothing, for the leader would halt: it throws " + failure, failure);
         }
@@ -219,7 +219,7 @@ final class MachineHarness {
     Snapshot capture() {
         try {
             return machine.snapshot();
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException("snapshot captures the state at any time: it throws " + failure, failure);
         }
     }
@@ -228,7 +228,7 @@ final class MachineHarness {
     byte[] state() {
         try {
             return MachineCalls.content(capture());
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException("a snapshot can be written: it throws " + failure, failure);
         }
     }

@@ -100,7 +100,7 @@ final class MachineInvariants {
                                 .map(field -> "; " + field)
                                 .orElse("");
             }
-        } catch (RuntimeException unreadable) {
+        } catch (Exception unreadable) {
             // A query that throws has the name of its exception for a result.
         }
         return MachineHarness.text(one, other) + conjunction + MachineHarness.text(other, one);
@@ -117,7 +117,7 @@ final class MachineInvariants {
                         .map(field -> ": " + field.format(conjunction) + (field.isOfOrder() ? ORDER_ADVICE : ""))
                         .orElse("");
             }
-        } catch (IOException | RuntimeException unreadable) {
+        } catch (Exception unreadable) {
             // The rules about restore report that.
         }
         return "";
@@ -138,7 +138,7 @@ final class MachineInvariants {
             if (unwrap(machine) instanceof TypedMachine<?, ?, ?> typed) {
                 return String.valueOf(typed.commands().decode(copy));
             }
-        } catch (RuntimeException unreadable) {
+        } catch (Exception unreadable) {
             // A random command may be undecodable; then its raw bytes are shown.
         }
         return MachineHarness.text(bytes);

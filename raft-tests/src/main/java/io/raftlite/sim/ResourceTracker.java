@@ -70,8 +70,9 @@ final class ResourceTracker implements AutoCloseable {
         while (!open.isEmpty()) {
             try {
                 open.get(open.size() - 1).close();
-            } catch (RuntimeException failure) {
-                failures.add(failure);
+            } catch (Exception failure) {
+                failures.add(
+                        failure instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(failure));
             }
         }
         directories.deleteAll();

@@ -28,7 +28,7 @@ final class SeedRun {
                 // A listener may have failed after the test last let time pass, as in a stop().
                 reporter.throwIfFailed();
             }
-        } catch (RuntimeException | AssertionError failure) {
+        } catch (Exception | AssertionError failure) {
             throw reporter != null
                     ? reporter.withReport(failure.toString(), failure)
                     : new SimulationException(failure + System.lineSeparator() + replayOfCurrent(seed), failure);

@@ -362,7 +362,7 @@ public final class Simulation {
                 Simulation simulation = new Simulation(this, resources);
                 simulation.servers.values().forEach(begin);
                 return simulation;
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 // The caller gets no simulation that it could close.
                 try (resources) {
                     throw failure;
@@ -494,7 +494,7 @@ public final class Simulation {
             boolean more = eventQueue.step(limitNanos);
             failures.throwIfFailed();
             return more;
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw failures.withReport(failure);
         }
     }

@@ -7,7 +7,6 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.MachineHarness.Step;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -478,7 +477,7 @@ final class StateMachineChecks {
         String rule = "a snapshot is a point in time: what is applied after it was captured ";
         try {
             captured.writeTo(out);
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException(rule + "lets its writing fail with " + failure, failure);
         }
         held.close();
@@ -496,7 +495,7 @@ final class StateMachineChecks {
         try {
             machine.after(before()).restore(snapshot, maxBytes);
             return machine;
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException(rule + failure, failure);
         }
     }

@@ -63,7 +63,7 @@ final class TransportFixture {
     void send(Message message) {
         try {
             bench.transport(message.envelope().from()).send(message);
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw new SimulationException("send throws nothing, and did: " + failure + " at " + message, failure);
         }
     }

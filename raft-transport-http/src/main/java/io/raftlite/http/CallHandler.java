@@ -76,7 +76,7 @@ public final class CallHandler implements HttpHandler {
         } catch (IllegalArgumentException malformed) {
             release.run();
             return Optional.of(Refusal.malformed(String.valueOf(malformed.getMessage())));
-        } catch (RuntimeException | Error bug) {
+        } catch (Throwable bug) {
             release.run();
             throw bug;
         }

@@ -87,7 +87,7 @@ public final class HttpMemberTransport implements MemberTransport {
             HttpMemberTransport opened = new HttpMemberTransport(member.config(), byId, security);
             try {
                 opened.stopServer.set(server.start(own, opened.connect(member, own)));
-            } catch (IOException | RuntimeException failure) {
+            } catch (Exception failure) {
                 opened.close();
                 throw failure;
             }
@@ -107,7 +107,7 @@ public final class HttpMemberTransport implements MemberTransport {
                 .build();
         try {
             server.start();
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw new IOException("cannot listen at " + address + ": " + failure.getMessage(), failure);
         }
         return server::stop;

@@ -172,7 +172,7 @@ public final class PeerCalls implements AutoCloseable {
             }
         } catch (MalformedException foreign) {
             call.fail(foreign.reason());
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             call.fail(String.valueOf(failure.getMessage()));
         }
     }

@@ -119,7 +119,7 @@ final class SnapshotDownload {
             listener.failed("interrupted");
             Thread.currentThread().interrupt();
             return OptionalLong.empty();
-        } catch (RuntimeException | Error unexpected) {
+        } catch (Throwable unexpected) {
             // Only the listener can free what the sink holds, and have the download repeated.
             logger.error("pull failed last={}", target.last(), unexpected);
             listener.failed("cannot pull the snapshot of " + target.last() + ": " + unexpected);

@@ -121,7 +121,10 @@ public final class SnapshotHandler implements HttpHandler {
             }
         } catch (SnapshotSource.NotReadyException e) {
             refuseOnIoThread(exchange, Refusal.notReady(String.valueOf(e.getMessage())));
-        } catch (IOException | RuntimeException e) {
+        } catch (InterruptedException stopping) {
+            IoUtils.safeClose(exchange.getConnection());
+            Thread.currentThread().interrupt();
+        } catch (Exception e) {
             // The peer repeats its request several times a second.
             if (!e.toString().equals(lastFailure.getAndSet(e.toString())) || exchange.isResponseStarted()) {
                 logger.warn("cannot send snapshot last={} peer={} reason=\"{}\"", last, to, e.toString());
@@ -132,9 +135,6 @@ public final class SnapshotHandler implements HttpHandler {
             } else {
                 refuseOnIoThread(exchange, Refusal.unreadable(String.valueOf(e.getMessage())));
             }
-        } catch (InterruptedException stopping) {
-            IoUtils.safeClose(exchange.getConnection());
-            Thread.currentThread().interrupt();
         } finally {
             transfers.remove(to, exchange);
         }

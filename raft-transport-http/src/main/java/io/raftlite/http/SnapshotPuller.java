@@ -135,7 +135,7 @@ public final class SnapshotPuller implements AutoCloseable {
                 if (pauseNanos.isPresent() && pause(next, pauseNanos.getAsLong())) {
                     return;
                 }
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 // Reported like the end of a thread, but the later downloads still run.
                 Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
             }

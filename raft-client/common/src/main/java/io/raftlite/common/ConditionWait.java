@@ -89,7 +89,7 @@ public final class ConditionWait<A> {
             if (!result.isDone()) {
                 step.run();
             }
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             result.completeExceptionally(failure);
         }
     }

@@ -160,7 +160,7 @@ public final class LastGoodDns {
                 }
             }
             result.complete(found);
-        } catch (UnknownHostException | RuntimeException failure) {
+        } catch (Exception failure) {
             result.completeExceptionally(failure);
         }
     }

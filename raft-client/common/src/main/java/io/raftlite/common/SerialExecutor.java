@@ -67,7 +67,7 @@ public final class SerialExecutor implements Executor {
     private void schedule() {
         try {
             (wasSlow ? whenSlow : threads).execute(this::run);
-        } catch (RuntimeException | Error noThread) {
+        } catch (Throwable noThread) {
             synchronized (this) {
                 isScheduled = false;
                 notifyAll();

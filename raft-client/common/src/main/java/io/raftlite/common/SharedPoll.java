@@ -248,7 +248,7 @@ public final class SharedPoll<A> {
     private static <A> CompletableFuture<A> started(Supplier<CompletableFuture<A>> request) {
         try {
             return request.get();
-        } catch (RuntimeException refusal) {
+        } catch (Exception refusal) {
             return CompletableFuture.failedFuture(refusal);
         }
     }

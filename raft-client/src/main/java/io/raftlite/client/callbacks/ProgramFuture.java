@@ -58,7 +58,7 @@ public final class ProgramFuture<T> extends CompletableFuture<T> {
     private void finishOnExecutor() {
         try {
             executor.execute(this::finish);
-        } catch (RuntimeException | Error rejected) {
+        } catch (Throwable rejected) {
             finish();
         }
     }

@@ -97,7 +97,7 @@ public final class ClientFutures {
     private void measure(long begun, String outcome) {
         try {
             meter.accept(Duration.ofNanos(System.nanoTime() - begun), outcome);
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             logger.warn("a call could not be measured", failure);
         }
     }
@@ -106,7 +106,7 @@ public final class ClientFutures {
         T converted;
         try {
             converted = value.get();
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             RaftClientException reason = toClientException(failure);
             measure(begun, reason.code());
             result.completeExceptionally(reason);

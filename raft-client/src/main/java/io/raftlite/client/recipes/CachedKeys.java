@@ -105,7 +105,7 @@ public final class CachedKeys implements AutoCloseable {
     private void notifyListener(KeyChange change) {
         try {
             listener.accept(change);
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             logger.warn("the listener of cached keys failed index={}", change.index(), failure);
         }
         // A flag that the listener has left set would fail its next call.

@@ -252,7 +252,7 @@ public final class LeaderElection implements AutoCloseable {
             }
         } catch (InterruptedException end) {
             logger.debug("the task was interrupted name={} token={}", name, token);
-        } catch (Exception | Error failure) {
+        } catch (Throwable failure) {
             logger.warn("the task of the leader failed name={} token={}", name, token, failure);
         }
         // Clear the interrupt, which was meant for the task and must not abort the release of the lease.

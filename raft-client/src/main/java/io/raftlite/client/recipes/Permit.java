@@ -65,7 +65,7 @@ public final class Permit implements AutoCloseable {
                 enter(call, place, lease, permits);
                 call.confirm(place);
                 return new Permit(lease, place, permits == READERS ? call.hold(Mode.READ, lease) : () -> {});
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 CompletableFuture<?> ended = lease.closeAsync();
                 call.awaitCleanup(ended, place == null ? ended : place.closeAsync());
                 throw failure;

@@ -178,7 +178,7 @@ public final class BackupSchedule {
             files.prune(file, header.logId(), keep);
             failure = Optional.empty();
             return true;
-        } catch (IOException | RuntimeException | OutOfMemoryError cause) {
+        } catch (Exception | OutOfMemoryError cause) {
             logger.warn("{} [SNAPSHOT] cannot make a backup in {}: {}", node, directory, cause.toString());
             failure = Optional.of(directory + ": " + cause);
             return false;

@@ -114,7 +114,7 @@ public record InitialBackup(Path file, BackupHeader header, String fingerprint) 
                 state.release();
             }
             return Optional.of(bytes.toByteArray());
-        } catch (IOException | RuntimeException noStateYet) {
+        } catch (Exception noStateYet) {
             return Optional.empty();
         }
     }

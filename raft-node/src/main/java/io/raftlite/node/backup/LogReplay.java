@@ -172,7 +172,9 @@ public final class LogReplay {
                 RaftConfig.builder(data.birth().self(), data.birth().cluster()).build();
         try {
             applyLog(data, member, machine, ApplyObserver.NONE, before, this::note);
-        } catch (RuntimeException halt) {
+        } catch (IOException unreadable) {
+            throw unreadable;
+        } catch (Exception halt) {
             throw new IOException(
                     "the replay fails: " + halt.getMessage()
                             + "; go back before that entry, or use the program that has applied it",

@@ -198,7 +198,7 @@ final class PendingRestore {
                 read.add(ByteBuffer.wrap(chunk));
             }
             return read;
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             read.spool.close();
             throw failure;
         }

@@ -321,12 +321,12 @@ public final class RestorableMachine extends ForwardingMachine {
             try {
                 machine.restore(at(version), backup);
                 migrateFrom(version);
-            } catch (IOException | RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 refusal = Optional.of(failure);
             }
             try {
                 rollback.run(applied);
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 lostState = new IllegalStateException(
                         "the state machine cannot read its own state again after the trial of a backup (" + failure
                                 + "); start the node again",
@@ -396,7 +396,7 @@ public final class RestorableMachine extends ForwardingMachine {
             logger.warn("{} [STATE] cannot read a backup, the state is unchanged index={}", node, index, unreadable);
             completion = new Completion(restore.id(), index, 0, Optional.of(unreadable));
             return Outcome.UNREADABLE;
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             restore.spool().rethrowFailure();
             requireNoFullDisk(failure);
             requireUntried(restore, failure);

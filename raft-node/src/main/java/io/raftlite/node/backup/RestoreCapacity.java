@@ -119,7 +119,7 @@ final class RestoreCapacity {
                 }
             });
             return bytes[0];
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             logger.warn("the state machine cannot write its state", failure);
             throw refusal("the state machine cannot write its current state, which it needs again if the backup is"
                     + " unreadable (" + failure + "); fix that, or restore into a new cluster");

@@ -44,7 +44,7 @@ final class RestoreRollback implements AutoCloseable {
             } finally {
                 state.release();
             }
-        } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+        } catch (Exception | OutOfMemoryError failure) {
             rollback.close();
             logger.warn(
                     "{} [STATE] restores a backup without a copy of the old state directory={}",

@@ -191,7 +191,7 @@ final class BackupBootstrap {
         Snapshot state;
         try {
             state = backup.load(machine, database, directory.incarnation(), index);
-        } catch (IOException | RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             StateDirectory.discard(config.data().resolve(StateDirectory.NAME));
             throw new NodeException(
                     "the state machine cannot read the backup: " + failure

@@ -82,7 +82,9 @@ public record StartCheck(Optional<StateMachine> machine) {
             LogReplay.applyLog(
                     data, member, restorable, guard, Long.MAX_VALUE, entry -> timeMillis.set(entry.timeMillis()));
             tryMigrations(machine.get(), program, data, timeMillis.get());
-        } catch (RuntimeException halt) {
+        } catch (IOException refusal) {
+            throw refusal;
+        } catch (Exception halt) {
             throw new IOException("the node would halt: " + halt.getMessage(), halt);
         } finally {
             restorable.close();
@@ -97,7 +99,7 @@ public record StartCheck(Optional<StateMachine> machine) {
         for (int from = inForce; from < program.latest(); from++) {
             try {
                 replayed.migrate(new ApplyContext(++index, timeMillis, from + 1));
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 throw new IOException(
                         "the migration to version " + (from + 1) + " fails on this data, so the rise would halt every"
                                 + " member: " + failure + ". The data is intact; correct the migration",

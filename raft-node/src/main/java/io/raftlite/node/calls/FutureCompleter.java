@@ -44,7 +44,7 @@ public final class FutureCompleter {
         };
         try {
             executor.execute(completion);
-        } catch (RuntimeException | Error refused) {
+        } catch (Throwable refused) {
             // The executor has stopped or has no more threads; the result must not be lost.
             completion.run();
         }

@@ -131,7 +131,7 @@ public final class Reconciler {
         try {
             action.run();
             return true;
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             fail(verb, group, String.valueOf(failure.getMessage()), failed);
             return false;
         }

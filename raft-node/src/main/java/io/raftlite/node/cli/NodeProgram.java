@@ -87,7 +87,7 @@ public final class NodeProgram {
         } catch (IOException refused) {
             err.println("raft-node: " + refused.getMessage());
             return CommandLine.ExitCode.SOFTWARE;
-        } catch (RuntimeException bug) {
+        } catch (Exception bug) {
             err.println("raft-node: this is a bug, please report it with the lines below");
             bug.printStackTrace(err);
             return EXIT_BUG;

@@ -7,7 +7,6 @@ import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.StatusResponse;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -147,7 +146,7 @@ final class CatalogProbe {
             return isSameStart
                     ? Optional.of(new Listing(view, isCurrent && showsRemoval(member, own)))
                     : Optional.empty();
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             logger.debug("[GROUP] {} does not list the groups", member.member(), failure);
             return Optional.empty();
         }

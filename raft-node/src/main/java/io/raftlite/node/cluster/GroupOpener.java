@@ -55,7 +55,7 @@ final class GroupOpener {
             try {
                 runClaimed(group, action);
                 result.complete(true);
-            } catch (IOException | RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 result.completeExceptionally(failure);
             }
         });

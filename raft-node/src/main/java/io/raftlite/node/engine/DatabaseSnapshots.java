@@ -104,7 +104,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
             Export export = new Export(last);
             var unused = export.archive.whenComplete((written, failure) -> copySlots.release(slots));
             return export;
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             copySlots.release(slots);
             throw failure;
         }
@@ -141,7 +141,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
                 files.copy(last, directory.resolve(SNAPSHOT));
                 database.exportTo(directory, last.index(), space);
                 return new Archive(directory);
-            } catch (IOException | RuntimeException failure) {
+            } catch (Exception failure) {
                 // Delete the partial copy at once, because the disk may be full. The failed export stays in the map for
                 // a while, so that the peer gives up, and does not cause one copy after the other.
                 Timer.OF_NODES.after(KEEP, background, () -> {

@@ -142,7 +142,7 @@ public final class GroupScheduler implements AutoCloseable {
                 if (pause > 0 && isStillIdle()) {
                     LockSupport.parkNanos(this, pause);
                 }
-            } catch (RuntimeException | Error failure) {
+            } catch (Throwable failure) {
                 report(failure);
             }
         }

@@ -73,7 +73,7 @@ public final class InliningLimits {
             background.execute(() -> {
                 try {
                     logger.debug("adds a compiler directive: {}", add(groups == 1 ? DIRECTIVE : FOR_MANY_GROUPS));
-                } catch (IOException | JMException | RuntimeException | LinkageError unsupported) {
+                } catch (Exception | LinkageError unsupported) {
                     // Another kind of JVM, or no temporary directory: the warm-up only takes longer.
                     logger.debug("adds no compiler directive", unsupported);
                 }

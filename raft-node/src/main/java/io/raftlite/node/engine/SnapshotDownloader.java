@@ -131,7 +131,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
                 loop.accept(replica -> replica.snapshotReceived(fetch.from(), fetch.session(), fetch.snapshot()));
             } catch (IOException bad) {
                 SnapshotDownloader.this.failed(fetch, String.valueOf(bad.getMessage()));
-            } catch (RuntimeException | Error unexpected) {
+            } catch (Throwable unexpected) {
                 abandon(unexpected.toString());
                 throw unexpected;
             }
@@ -151,7 +151,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
             try {
                 // An incomplete snapshot must not use disk space when nobody continues it.
                 incoming.abandon();
-            } catch (IOException | RuntimeException failure) {
+            } catch (Exception failure) {
                 logger.warn("{} [SNAPSHOT] could not remove an incomplete snapshot", name, failure);
             }
             SnapshotDownloader.this.failed(fetch, reason);

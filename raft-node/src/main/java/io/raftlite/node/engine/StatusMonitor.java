@@ -20,7 +20,7 @@ public final class StatusMonitor {
         boolean isMet(Status status) {
             try {
                 return condition.test(status);
-            } catch (RuntimeException failure) {
+            } catch (Exception failure) {
                 return true;
             }
         }

@@ -110,7 +110,7 @@ final class VersionChecks implements VersionPoll {
     private int neededBy(Call.Submit submit) {
         try {
             return machine.versionNeededBy(submit.command().slice().asReadOnlyBuffer());
-        } catch (RuntimeException | Error unknownHere) {
+        } catch (Throwable unknownHere) {
             // The leader decides, because it may run a later release.
             return 0;
         }

@@ -69,7 +69,7 @@ public final class GroupStarts {
             var unused = started.stopped()
                     .whenComplete((done, failure) -> store.release().run());
             return started;
-        } catch (NodeException | RuntimeException failure) {
+        } catch (Exception failure) {
             store.release().run();
             throw failure;
         }

@@ -112,7 +112,7 @@ public final class StateReads {
     public static <T> boolean test(Predicate<T> condition, T value) {
         try {
             return condition.test(value);
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             throw new RaftException.Rejected("the condition failed: " + failure);
         }
     }

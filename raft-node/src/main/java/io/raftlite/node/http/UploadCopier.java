@@ -44,7 +44,7 @@ final class UploadCopier {
     private static int read(InputStream body, byte[] buffer) throws BrokenOffException {
         try {
             return body.read(buffer);
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             // The server's stream throws an unchecked exception when its connection is closed during a read.
             throw new BrokenOffException(failure);
         }

@@ -5,7 +5,6 @@ import io.raftlite.Status;
 import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.DigestResponse;
 import io.raftlite.protocol.RecordJson;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +83,7 @@ public final class ConsistencyMonitor {
             if (compare()) {
                 pauseNanos = intervalNanos;
             }
-        } catch (RuntimeException | OutOfMemoryError failure) {
+        } catch (Exception | OutOfMemoryError failure) {
             logger.warn("{} [MEMBER] could not compare its data with that of the others", name, failure);
         }
         comparedNanos = System.nanoTime();
@@ -127,7 +126,7 @@ public final class ConsistencyMonitor {
             DigestResponse response = RecordJson.read(
                     DigestResponse.class, node.peers().get(member.address() + DigestComparison.PATH + index, TIMEOUT));
             return response.version().equals(node.release()) ? response : DigestResponse.NONE;
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             logger.debug("{} [MEMBER] {} does not report its data", name, member.id(), failure);
             return DigestResponse.NONE;
         }

@@ -134,7 +134,7 @@ public final class DatabaseQueries {
             // The view may reuse its buffer.
             ByteBuffer copy = ByteBuffer.allocate(found.remaining()).put(found.duplicate());
             query.result.complete(new Applied(copy.flip(), index, query.confirmed.term()));
-        } catch (Exception | Error failure) {
+        } catch (Throwable failure) {
             fail(query, failure);
         } finally {
             begunNanos.remove(Thread.currentThread());

@@ -95,7 +95,7 @@ public final class NodeDatabase {
                 state.resume(base);
             }
             logger.info("{} [STATE] opened the database index={}", name, state.commitIndex());
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             closeNow();
             if (failure instanceof UnknownVersionException || failure.getCause() instanceof UnknownVersionException) {
                 throw new IOException(failure.getMessage(), failure);
@@ -166,7 +166,7 @@ public final class NodeDatabase {
                 throw stopped();
             }
             work = readTask.begin();
-        } catch (Exception | Error failure) {
+        } catch (Throwable failure) {
             result.completeExceptionally(failure);
             return;
         }
@@ -180,7 +180,7 @@ public final class NodeDatabase {
                     readers.leave();
                 }
                 result.complete(value);
-            } catch (Exception | Error failure) {
+            } catch (Throwable failure) {
                 result.completeExceptionally(failure);
             }
         };

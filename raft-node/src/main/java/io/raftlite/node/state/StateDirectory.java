@@ -162,7 +162,7 @@ public final class StateDirectory implements DatabaseStore {
                 }
                 files.finish();
                 return new StagedDatabase(parent, null, null);
-            } catch (IOException | RuntimeException failure) {
+            } catch (Exception failure) {
                 discard(parent);
                 throw failure;
             }

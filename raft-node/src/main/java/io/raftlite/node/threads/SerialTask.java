@@ -40,7 +40,7 @@ public final class SerialTask {
         }
         try {
             threads.execute(this::run);
-        } catch (RuntimeException | Error noThread) {
+        } catch (Throwable noThread) {
             isScheduled = false;
             report(noThread);
         }

@@ -166,7 +166,7 @@ public final class SharedThreads implements SerialExecutor.Pool {
             for (Runnable task = next(); task != null; task = next()) {
                 try {
                     task.run();
-                } catch (RuntimeException | Error failure) {
+                } catch (Throwable failure) {
                     logger.warn("[STATE] a task in the background failed", failure);
                 }
                 // Clear an interrupt that was meant for the finished task.

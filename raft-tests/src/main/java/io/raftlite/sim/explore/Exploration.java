@@ -110,7 +110,7 @@ public final class Exploration {
     private Optional<GlobalState> take(Reached from, Action action) {
         try {
             return executor.execute(from.state, action);
-        } catch (RuntimeException broken) {
+        } catch (Exception broken) {
             throw new ExplorationException(
                     failureMessage(from.number, action, String.valueOf(broken.getMessage())), broken);
         }
@@ -127,7 +127,7 @@ public final class Exploration {
     private GlobalState first() {
         try {
             return begin();
-        } catch (RuntimeException broken) {
+        } catch (Exception broken) {
             throw new ExplorationException(
                     broken.getMessage() + System.lineSeparator() + location() + "while A was elected", broken);
         }

@@ -82,7 +82,7 @@ final class ScenarioInterpreter {
             command.accept(step);
         } catch (ScenarioException wrong) {
             throw wrong;
-        } catch (RuntimeException broken) {
+        } catch (Exception broken) {
             throw step.broken(broken);
         }
         return transcript.take();

@@ -77,7 +77,7 @@ record ScenarioStep(String source, int line, List<Word> words) {
         return new ScenarioException(position(at), message);
     }
 
-    ScenarioException broken(RuntimeException cause) {
+    ScenarioException broken(Exception cause) {
         return new ScenarioException(position(verb()), String.valueOf(cause.getMessage()), cause);
     }
 

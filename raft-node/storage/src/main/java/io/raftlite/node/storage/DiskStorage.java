@@ -176,7 +176,7 @@ public final class DiskStorage implements MemberStorage {
         try {
             bytes.writeTo(out);
             out.endBlock();
-        } catch (IOException | RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             file.abandon();
             throw failure;
         }

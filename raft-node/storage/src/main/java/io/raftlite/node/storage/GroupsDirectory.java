@@ -227,7 +227,7 @@ public final class GroupsDirectory implements AutoCloseable {
         try {
             return DataDirectory.open(
                     of(data, group), birth, name, TAIL_BYTES, sizes.segmentBytes, new GroupContext(group, writer));
-        } catch (StorageException | RuntimeException refused) {
+        } catch (Exception refused) {
             open.remove(group);
             throw refused;
         }
@@ -311,7 +311,7 @@ public final class GroupsDirectory implements AutoCloseable {
         try {
             checkpoint();
             logs.values().forEach(WriteAheadLog::markEndIfIdle);
-        } catch (RuntimeException | OutOfMemoryError failure) {
+        } catch (Exception | OutOfMemoryError failure) {
             // An exception would cancel all later rounds.
             logger.warn("[DISK] the shared log of the groups could not be shortened", failure);
         }

@@ -139,7 +139,7 @@ final class LogRecovery {
                 snapshots.deleteUnneeded();
             }
             return new Result(state, writer, snapshots, lost, recovery.torn, recovery.repaired, recovery.warnings);
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             for (Segment segment : recovery.segments) {
                 segment.file().close();
             }
@@ -238,7 +238,7 @@ final class LogRecovery {
         try {
             header = SegmentHeader.read(name, file);
             segments.add(new Segment(header, file, file.sizeBytes()));
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             file.close();
             throw failure;
         }

@@ -115,7 +115,9 @@ final class LogWorker {
                 }
             }
             return Optional.of(beginSync());
-        } catch (IOException | RuntimeException | Error failure) {
+        } catch (InterruptedException stopping) {
+            throw stopping;
+        } catch (Throwable failure) {
             fail(sequence, failure);
             return Optional.empty();
         }
@@ -136,7 +138,9 @@ final class LogWorker {
             sync();
             writer.endBatch();
             return true;
-        } catch (IOException | RuntimeException | Error failure) {
+        } catch (InterruptedException stopping) {
+            throw stopping;
+        } catch (Throwable failure) {
             fail(written, failure);
             return false;
         }
@@ -218,7 +222,9 @@ final class LogWorker {
         try {
             retryWhileFull(() -> listener.loaded(load.id(), writer.load(load.from(), load.maxBytes())));
             return true;
-        } catch (IOException | RuntimeException failure) {
+        } catch (InterruptedException stopping) {
+            throw stopping;
+        } catch (Exception failure) {
             logger.error("{} [DISK] a read failed, the node halts from={}", name, load.from(), failure);
             writer.markStaleCopy();
             listener.loadFailed(load.id(), failure);

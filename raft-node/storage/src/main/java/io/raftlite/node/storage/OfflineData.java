@@ -79,7 +79,7 @@ public final class OfflineData implements AutoCloseable {
         try {
             this.disk = new DryRunDisk(files, shared.isPresent() ? shared.get().writes(incarnation()) : List.of());
             scan();
-        } catch (IOException | RuntimeException failure) {
+        } catch (Exception failure) {
             closeShared();
             throw failure;
         }
@@ -115,7 +115,7 @@ public final class OfflineData implements AutoCloseable {
             DirectoryLock lock = DirectoryLock.acquireForInspection(directory);
             try {
                 return new OfflineData(directory, lock, new FileDisk(directory), shared);
-            } catch (IOException | RuntimeException failure) {
+            } catch (Exception failure) {
                 lock.close();
                 throw failure;
             }

@@ -240,7 +240,7 @@ final class SharedLog {
         open = batch;
         try {
             fsyncExecutor.execute(() -> commit(batch));
-        } catch (RuntimeException | Error noThread) {
+        } catch (Throwable noThread) {
             open = null;
             batch.isDurable.complete(false);
         }
@@ -254,7 +254,7 @@ final class SharedLog {
         }
         try {
             batch.isDurable.complete(write(batch.writes));
-        } catch (IOException | RuntimeException | Error failed) {
+        } catch (Throwable failed) {
             batch.isDurable.completeExceptionally(failed);
         }
     }
@@ -311,7 +311,7 @@ final class SharedLog {
             return true;
         } catch (DiskFullException full) {
             return false;
-        } catch (IOException | RuntimeException | Error failed) {
+        } catch (Throwable failed) {
             writer.markStaleCopy();
             groups.failure().complete(new IOException(failed.toString(), failed));
             throw groups.failure().join();

@@ -100,7 +100,7 @@ public final class SnapshotFiles {
             space.write(content, writer);
             size = writer.end();
             file.fsync();
-        } catch (IOException | RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             recordIfFull(failure, savingBytes().orElse(0));
             if (space.refusedBytes() > 0) {
                 neededBytes = space.refusedBytes() + budget.leftBytes(space.work(), space.refusedBytes());

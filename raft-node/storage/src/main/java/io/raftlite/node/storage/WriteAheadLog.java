@@ -316,7 +316,7 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
     private void onDisk(Step step) {
         try {
             disk.execute(() -> runStep(step));
-        } catch (RuntimeException | Error noThread) {
+        } catch (Throwable noThread) {
             fail(noThread);
         }
     }
@@ -326,7 +326,7 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
             if (!step.run()) {
                 ended.complete(null);
             }
-        } catch (InterruptedException | RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             fail(failure);
         }
     }
