@@ -126,6 +126,7 @@ final class Database {
             data.writeLong(at);
             data.writeInt(record.length);
             data.write(record);
+            data.close();
         };
     }
 

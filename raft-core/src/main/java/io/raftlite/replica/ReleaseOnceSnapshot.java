@@ -1,5 +1,6 @@
 package io.raftlite.replica;
 
+import io.raftlite.version.SnapshotOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.slf4j.Logger;
@@ -7,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Releases a snapshot exactly once: after it was written, or when the replica drops it. So a {@link Storage} need not
- * release it.
+ * release it. The stream of the storage stays open.
  */
 final class ReleaseOnceSnapshot implements Snapshot {
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
@@ -24,7 +25,7 @@ final class ReleaseOnceSnapshot implements Snapshot {
     @Override
     public void writeTo(OutputStream out) throws IOException {
         try {
-            content.writeTo(out);
+            SnapshotOutput.write(content::writeTo, out);
         } finally {
             release();
         }

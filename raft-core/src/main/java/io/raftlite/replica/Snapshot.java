@@ -1,5 +1,6 @@
 package io.raftlite.replica;
 
+import io.raftlite.version.SnapshotOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -9,13 +10,18 @@ import java.io.OutputStream;
  * <p>Captured on the applier's thread, and written once, on another thread.
  */
 public interface Snapshot {
+    /** Returns the snapshot of a state that is one array, which must not change afterwards. */
+    static Snapshot of(byte[] state) {
+        return out -> {
+            try (out) {
+                out.write(state);
+            }
+        };
+    }
+
     /**
-     * Writes everything that {@link StateMachine#restore} needs; {@code out} need not be closed.
-     *
-     * <p><b>If you wrap {@code out} in a stream that buffers, flush or finish that stream before you return</b>, as with a {@code
-     * BufferedOutputStream}, a {@code Writer} or a {@code GZIPOutputStream}. The member cannot notice that bytes are missing. It replaces its log
-     * with the incomplete snapshot, and the data is lost at the next start. {@code io.raftlite.sim.StateMachineContract} of raft-tests finds
-     * this mistake.
+     * Writes everything that {@link StateMachine#restore} needs, and closes {@code out}. If you wrap {@code out} in another stream, close
+     * that one, so that it writes its last bytes. A snapshot whose stream stays open does not count, and its machine is refused at its start.
      */
     void writeTo(OutputStream out) throws IOException;
 
@@ -31,13 +37,14 @@ public interface Snapshot {
     /** Frees what holds the state, such as a read transaction. Called once, on any thread, also if nothing was written. */
     default void release() {}
 
-    /** Returns a snapshot that writes {@code prefix} before this one, and releases this one. */
+    /** Returns a snapshot that writes {@code prefix} before this one, and releases both. Each of the two gets a stream of its own to close. */
     default Snapshot after(Snapshot prefix) {
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
-                prefix.writeTo(out);
-                Snapshot.this.writeTo(out);
+                SnapshotOutput.write(prefix::writeTo, out);
+                SnapshotOutput.write(Snapshot.this::writeTo, out);
+                out.close();
             }
 
             @Override

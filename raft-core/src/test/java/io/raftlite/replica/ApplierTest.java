@@ -285,7 +285,7 @@ class ApplierTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return Snapshot.of(new byte[0]);
         }
 
         @Override

@@ -63,7 +63,7 @@ class Journal implements StateMachine {
     /** Returns all commands so far. */
     Snapshot captured() {
         byte[] all = String.join("\n", commands).getBytes(StandardCharsets.UTF_8);
-        return out -> out.write(all);
+        return Snapshot.of(all);
     }
 
     @Override

@@ -69,7 +69,7 @@ class BackupTrialTest {
         @Override
         public Snapshot snapshot() {
             byte[] now = Sum.number(value).array();
-            return out -> out.write(now);
+            return Snapshot.of(now);
         }
 
         @Override

@@ -25,14 +25,14 @@ class DataCheckHaltTest {
     private static final class Wrong extends EmbeddedCluster.Numbers {
         @Override
         public Snapshot snapshot() {
-            return out -> out.write(applied.size() + 1);
+            return Snapshot.of(new byte[] {(byte) (applied.size() + 1)});
         }
     }
 
     private static final class Right extends EmbeddedCluster.Numbers {
         @Override
         public Snapshot snapshot() {
-            return out -> out.write(applied.size());
+            return Snapshot.of(new byte[] {(byte) applied.size()});
         }
     }
 
@@ -71,7 +71,7 @@ class DataCheckHaltTest {
         public Snapshot snapshot() {
             compared.countDown();
             int more = leads.getAsBoolean() ? 1 : 0;
-            return out -> out.write(applied.size() + more);
+            return Snapshot.of(new byte[] {(byte) (applied.size() + more)});
         }
     }
 

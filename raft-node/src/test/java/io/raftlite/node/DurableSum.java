@@ -137,12 +137,14 @@ public class DurableSum implements DurableStateMachine {
     @Override
     public Snapshot snapshot() {
         byte[] now = Sum.number(value).array();
-        copies.incrementAndGet();
+        // The trial at a start copies nothing that was applied since.
+        copies.addAndGet(applied.get() > 0 ? 1 : 0);
         open.incrementAndGet();
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 out.write(now);
+                out.close();
             }
 
             @Override

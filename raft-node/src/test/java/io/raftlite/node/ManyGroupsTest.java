@@ -154,12 +154,14 @@ class ManyGroupsTest {
     @Test
     void eight_groups_write_snapshots_at_a_time_and_the_others_wait(@TempDir Path data) throws Exception {
         Semaphore begun = new Semaphore(0);
-        Semaphore released = new Semaphore(0);
+        Semaphore released = new Semaphore(20);
         List<CompletableFuture<?>> snapshots = new ArrayList<>();
         try (RaftGroups node = RaftGroups.start(config.data(data).build())) {
             for (int group = 0; group < 20; group++) {
                 node.group("g" + group, new SlowSnapshots(begun, released));
             }
+            // Each start has written a snapshot on trial.
+            begun.acquire(20);
             for (RaftNode started : node.groups().values()) {
                 started.submit(ByteBuffer.allocate(1)).get(60, TimeUnit.SECONDS);
                 snapshots.add(started.takeSnapshot());
@@ -190,6 +192,7 @@ class ManyGroupsTest {
             return out -> {
                 begun.release();
                 released.acquireUninterruptibly();
+                out.close();
             };
         }
 

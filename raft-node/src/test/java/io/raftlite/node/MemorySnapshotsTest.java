@@ -99,7 +99,11 @@ class MemorySnapshotsTest {
     private final class SlowToWrite extends EmbeddedCluster.Numbers {
         @Override
         public Snapshot snapshot() {
+            if (applied.isEmpty()) {
+                return super.snapshot();
+            }
             return out -> {
+                out.close();
                 isWriting.countDown();
                 try {
                     released.await();

@@ -209,8 +209,7 @@ class RestoreCapacityTest {
             return new Snapshot() {
                 @Override
                 public void writeTo(OutputStream out) throws IOException {
-                    state.writeTo(out);
-                    out.write(new byte[paddingBytes]);
+                    Snapshot.of(new byte[paddingBytes]).after(state).writeTo(out);
                 }
 
                 @Override

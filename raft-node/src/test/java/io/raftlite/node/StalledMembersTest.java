@@ -60,7 +60,7 @@ class StalledMembersTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return Snapshot.of(new byte[0]);
         }
 
         @Override

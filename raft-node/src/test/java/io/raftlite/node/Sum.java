@@ -40,7 +40,7 @@ public final class Sum implements StateMachine {
     @Override
     public Snapshot snapshot() {
         byte[] now = number(value).array();
-        return out -> out.write(now);
+        return Snapshot.of(now);
     }
 
     @Override

@@ -80,7 +80,7 @@ class VersionRiseTest {
         /** The releases disagree about the state. */
         @Override
         public Snapshot snapshot() {
-            return out -> out.write(commandVersion());
+            return Snapshot.of(new byte[] {(byte) commandVersion()});
         }
 
         @Override

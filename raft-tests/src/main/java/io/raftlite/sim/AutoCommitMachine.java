@@ -48,8 +48,7 @@ final class AutoCommitMachine extends ForwardingMachine implements AutoCloseable
 
     @Override
     public Snapshot snapshot() {
-        byte[] digest = MachineCalls.digest(machine);
-        return out -> out.write(digest);
+        return Snapshot.of(MachineCalls.digest(machine));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.raftlite.replica.DurableState;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.version.SnapshotOutput;
 import io.raftlite.wrapper.ForwardingMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -78,8 +79,8 @@ final class CheckedMachine extends ForwardingMachine {
             public void writeTo(OutputStream out) throws IOException {
                 DataOutputStream data = new DataOutputStream(out);
                 data.writeLong(last);
-                captured.writeTo(data);
-                data.flush();
+                SnapshotOutput.write(captured::writeTo, data);
+                data.close();
             }
 
             @Override

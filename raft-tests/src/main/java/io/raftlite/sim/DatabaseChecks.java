@@ -7,6 +7,7 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.DatabaseHarness.Commit;
 import io.raftlite.sim.DatabaseHarness.State;
+import io.raftlite.version.SnapshotOutput;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -229,7 +230,7 @@ final class DatabaseChecks {
         resources.add(snapshot::release);
         requireSameFuture(database, "a snapshot changes nothing");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        MachineCalls.run("writeTo of a snapshot", () -> snapshot.writeTo(out));
+        MachineCalls.run("writeTo of a snapshot", () -> SnapshotOutput.write(snapshot::writeTo, out));
 
         String rule = "a stream has the state of the last commit before it, without the records";
         DatabaseHarness peer = open();

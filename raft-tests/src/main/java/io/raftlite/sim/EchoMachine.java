@@ -19,7 +19,7 @@ final class EchoMachine implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        return out -> {};
+        return Snapshot.of(new byte[0]);
     }
 
     @Override

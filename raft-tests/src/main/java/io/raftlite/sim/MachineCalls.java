@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.version.SnapshotOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Objects;
@@ -49,7 +50,7 @@ final class MachineCalls {
     static byte[] content(Snapshot snapshot) throws IOException {
         try {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            snapshot.writeTo(out);
+            SnapshotOutput.write(snapshot::writeTo, out);
             return out.toByteArray();
         } finally {
             snapshot.release();

@@ -109,8 +109,7 @@ public final class Registers implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        byte[] content = content();
-        return out -> out.write(content);
+        return Snapshot.of(content());
     }
 
     Registers copy() {

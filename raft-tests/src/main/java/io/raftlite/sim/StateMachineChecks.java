@@ -6,6 +6,7 @@ import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.MachineHarness.Step;
+import io.raftlite.version.SnapshotOutput;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -476,7 +477,7 @@ final class StateMachineChecks {
         };
         String rule = "a snapshot is a point in time: what is applied after it was captured ";
         try {
-            captured.writeTo(out);
+            SnapshotOutput.write(captured::writeTo, out);
         } catch (Exception failure) {
             throw new SimulationException(rule + "lets its writing fail with " + failure, failure);
         }

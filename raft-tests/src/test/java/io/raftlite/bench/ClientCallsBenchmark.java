@@ -69,7 +69,7 @@ public final class ClientCallsBenchmark {
 
         @Override
         public Snapshot snapshot() {
-            return output -> output.write(0);
+            return Snapshot.of(new byte[] {0});
         }
 
         @Override

@@ -42,6 +42,7 @@ final class ValueCommands {
                     data.writeInt(entry.getValue().length);
                     data.write(entry.getValue());
                 }
+                data.close();
             };
         }
 

@@ -57,7 +57,7 @@ public final class Counter implements StateMachine {
     @Override
     public Snapshot snapshot() {
         byte[] now = number(value).array();
-        return out -> out.write(now);
+        return Snapshot.of(now);
     }
 
     @Override

@@ -41,7 +41,7 @@ final class CountingNode {
         @Override
         public Snapshot snapshot() {
             byte[] now = number().array();
-            return out -> out.write(now);
+            return Snapshot.of(now);
         }
 
         @Override

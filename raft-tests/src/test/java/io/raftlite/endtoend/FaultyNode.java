@@ -248,6 +248,7 @@ final class FaultyNode {
             new DataOutputStream(out).writeLong(captured);
             // The middle of the file is then beyond its header.
             out.write(new byte[10_000]);
+            out.close();
         }
 
         @Override

@@ -66,7 +66,7 @@ class BatchConnectionTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return Snapshot.of(new byte[0]);
         }
 
         @Override

@@ -294,7 +294,7 @@ class OperationsTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return Snapshot.of(new byte[0]);
         }
 
         @Override

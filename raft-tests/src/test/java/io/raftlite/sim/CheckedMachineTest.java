@@ -21,6 +21,7 @@ class CheckedMachineTest {
                     @Override
                     public void writeTo(OutputStream out) throws IOException {
                         out.write(1);
+                        out.close();
                     }
 
                     @Override

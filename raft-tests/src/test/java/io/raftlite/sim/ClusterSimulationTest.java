@@ -173,7 +173,7 @@ class ClusterSimulationTest {
                     public Snapshot snapshot() {
                         byte[] now = String.join("\n", words.subList(0, Math.min(5, words.size())))
                                 .getBytes(StandardCharsets.UTF_8);
-                        return out -> out.write(now);
+                        return Snapshot.of(now);
                     }
                 },
                 "'s state machine returned a wrong result for the command at index ");
@@ -207,7 +207,7 @@ class ClusterSimulationTest {
                 List<String> order = new ArrayList<>(words);
                 Collections.reverse(order);
                 byte[] now = String.join("\n", order).getBytes(StandardCharsets.UTF_8);
-                return out -> out.write(now);
+                return Snapshot.of(now);
             }
         };
 

@@ -149,7 +149,7 @@ class DriverClusterTest {
 
         assertThatThrownBy(() -> Journal.founded(DriverCluster.builder(3, 5, different, DriverProcess::start)))
                 .isInstanceOf(SimulationException.class)
-                .hasMessageContainingAll("B's state machine returned a wrong result", "seed 5", "forSeeds(5, 5");
+                .hasMessageContainingAll("B has another state at index 0", "seed 5", "forSeeds(5, 5");
     }
 
     @Test

@@ -13,7 +13,7 @@ class ReleaseChecksTest {
     private record Release(Optional<Versions> declaredVersions) implements StateMachine {
         @Override
         public Snapshot snapshot() {
-            return out -> {};
+            return Snapshot.of(new byte[0]);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.version.SnapshotOutput;
 import io.raftlite.wrapper.ForwardingMachine;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -258,7 +259,7 @@ class StateMachineContractTest {
                     public Snapshot snapshot() {
                         byte[] now = String.valueOf(words.isEmpty() ? 0 : System.nanoTime())
                                 .getBytes(StandardCharsets.UTF_8);
-                        return out -> out.write(now);
+                        return Snapshot.of(now);
                     }
                 },
                 "snapshot depends on the state alone: ");
@@ -303,7 +304,7 @@ class StateMachineContractTest {
                     @Override
                     public Snapshot snapshot() {
                         byte[] now = String.join("\n", shared).getBytes(StandardCharsets.UTF_8);
-                        return out -> out.write(now);
+                        return Snapshot.of(now);
                     }
                 },
                 "a new machine is empty: after another one has worked, it is not");
@@ -459,7 +460,8 @@ class StateMachineContractTest {
                 () -> new WordListMachine() {
                     @Override
                     public Snapshot snapshot() {
-                        return out -> out.write(String.join("\n", words).getBytes(StandardCharsets.UTF_8));
+                        return out -> Snapshot.of(String.join("\n", words).getBytes(StandardCharsets.UTF_8))
+                                .writeTo(out);
                     }
                 },
                 "a snapshot is a point in time: what is applied after it was captured shows in ");
@@ -475,6 +477,7 @@ class StateMachineContractTest {
                             for (String word : words) {
                                 out.write((word + "\n").getBytes(StandardCharsets.UTF_8));
                             }
+                            out.close();
                         };
                     }
                 },
@@ -482,16 +485,19 @@ class StateMachineContractTest {
     }
 
     @Test
-    void a_snapshot_that_is_not_flushed_is_reported() {
+    void a_snapshot_that_does_not_close_its_stream_is_reported() {
         assertBroken(
                 () -> new WordListMachine() {
                     @Override
                     public Snapshot snapshot() {
                         Snapshot whole = super.snapshot();
-                        return out -> whole.writeTo(new BufferedOutputStream(out));
+                        return out -> whole.writeTo(new BufferedOutputStream(out) {
+                            @Override
+                            public void close() {}
+                        });
                     }
                 },
-                "restore brings back all that was captured: the restored machine and the first differ in ");
+                "a snapshot can be written: it throws " + SnapshotOutput.NotClosedException.class.getName());
     }
 
     @Test

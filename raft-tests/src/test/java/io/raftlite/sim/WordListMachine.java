@@ -53,7 +53,7 @@ class WordListMachine implements StateMachine {
     @Override
     public Snapshot snapshot() {
         byte[] now = String.join("\n", words).getBytes(StandardCharsets.UTF_8);
-        return out -> out.write(now);
+        return Snapshot.of(now);
     }
 
     @Override

@@ -87,6 +87,7 @@ public record InitialBackup(Path file, BackupHeader header, String fingerprint) 
                 content.transferTo(escaped);
                 escaped.endBlock();
             }
+            out.close();
         };
         return Replica.initial(new FixedState(state, machine.declaredVersions()), last, keys);
     }

@@ -154,6 +154,7 @@ final class PendingRestore {
                     data.writeInt(chunk.length);
                     data.write(chunk);
                 }
+                data.close();
             }
 
             @Override

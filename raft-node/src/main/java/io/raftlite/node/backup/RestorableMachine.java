@@ -11,6 +11,7 @@ import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.version.SnapshotOutput;
 import io.raftlite.version.UnknownVersionException;
 import io.raftlite.version.VersionEntry;
 import io.raftlite.wrapper.ForwardingMachine;
@@ -86,8 +87,28 @@ public final class RestorableMachine extends ForwardingMachine {
         this.isInMemory = isInMemory;
     }
 
-    /** Returns a snapshot of the application's state machine; fails clearly if a faulty one returns null. */
+    /** Returns a snapshot of the application's state machine, which leaves its stream open, and fails unless it is complete. */
     public static Snapshot captured(StateMachine application) {
+        Snapshot own = snapshotOf(application);
+        return new Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                SnapshotOutput.write(own::writeTo, out);
+            }
+
+            @Override
+            public void writeCanonicalTo(OutputStream out) throws IOException {
+                own.writeCanonicalTo(out);
+            }
+
+            @Override
+            public void release() {
+                own.release();
+            }
+        };
+    }
+
+    private static Snapshot snapshotOf(StateMachine application) {
         return Objects.requireNonNull(application.snapshot(), "snapshot returned null");
     }
 
@@ -439,7 +460,7 @@ public final class RestorableMachine extends ForwardingMachine {
     @Override
     public Snapshot snapshot() {
         requireOwnState();
-        Snapshot own = captured(machine);
+        Snapshot own = snapshotOf(machine);
         PendingRestore restore = pending;
         if (restore != null) {
             return own.after(restore.snapshot());
@@ -448,8 +469,9 @@ public final class RestorableMachine extends ForwardingMachine {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 MarkEscapingStream content = new MarkEscapingStream(out);
-                own.writeTo(content);
+                SnapshotOutput.write(own::writeTo, content);
                 content.endBlock();
+                out.close();
             }
 
             @Override

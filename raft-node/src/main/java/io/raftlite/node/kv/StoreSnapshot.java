@@ -55,7 +55,7 @@ final class StoreSnapshot implements Snapshot {
             data.writeByte(level);
             LeaseFormat.write(keys, data);
         }
-        data.flush();
+        data.close();
     }
 
     @Override

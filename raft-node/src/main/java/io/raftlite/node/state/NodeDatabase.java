@@ -13,8 +13,10 @@ import io.raftlite.node.storage.FileTree;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.version.SnapshotHead;
+import io.raftlite.version.SnapshotOutput;
 import io.raftlite.version.UnknownVersionException;
 import io.raftlite.version.VersionEntry;
 import java.io.IOException;
@@ -108,6 +110,12 @@ public final class NodeDatabase {
             throw DiskBudget.isFullDisk(failure)
                     ? new IOException(fault, failure)
                     : new DamagedDataException(fault, failure);
+        }
+        try {
+            Replica.requireClosedSnapshots(machine);
+        } catch (IllegalArgumentException refusal) {
+            closeNow();
+            throw new IOException(refusal.getMessage(), refusal);
         }
     }
 
@@ -304,7 +312,7 @@ public final class NodeDatabase {
             return () -> {
                 try (OutputStream out =
                         DirectMemory.buffered(Files.newOutputStream(copy.resolve(StateDirectory.STREAM)))) {
-                    space.write(content, out);
+                    space.write(file -> SnapshotOutput.write(content::writeTo, file), out);
                     return true;
                 } finally {
                     content.release();

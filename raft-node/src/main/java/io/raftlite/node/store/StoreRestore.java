@@ -67,6 +67,7 @@ record StoreRestore(long keys, long index) {
             try (InputStream content = BackupFormat.content(file)) {
                 StoreReplacement.writeSnapshot(content, out);
             }
+            out.close();
         };
     }
 

@@ -44,7 +44,7 @@ final class Ledger implements StateMachine {
     @Override
     public Snapshot snapshot() {
         byte[] now = number(sum);
-        return out -> out.write(now);
+        return Snapshot.of(now);
     }
 
     @Override

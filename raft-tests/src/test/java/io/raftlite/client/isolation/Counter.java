@@ -27,7 +27,7 @@ public final class Counter implements StateMachine {
     public Snapshot snapshot() {
         byte[] state = new byte[Long.BYTES];
         bytes(count).get(state);
-        return output -> output.write(state);
+        return Snapshot.of(state);
     }
 
     @Override

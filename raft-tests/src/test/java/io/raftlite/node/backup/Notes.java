@@ -57,6 +57,7 @@ public final class Notes implements StateMachine {
             for (int i = now.length / 2; i < now.length; i++) {
                 out.write(now[i]);
             }
+            out.close();
         };
     }
 

@@ -68,7 +68,7 @@ class RestorableMachineTest {
 
             @Override
             public Snapshot snapshot() {
-                return out -> {};
+                return Snapshot.of(new byte[0]);
             }
 
             @Override
@@ -250,7 +250,7 @@ class RestorableMachineTest {
 
         @Override
         public Snapshot snapshot() {
-            return out -> out.write(Notes.bytes("old").array());
+            return Snapshot.of(Notes.bytes("old").array());
         }
 
         @Override
@@ -278,7 +278,7 @@ class RestorableMachineTest {
 
             @Override
             public Snapshot snapshot() {
-                return out -> {};
+                return Snapshot.of(new byte[0]);
             }
 
             @Override

@@ -39,7 +39,7 @@ final class SimRegister implements StateMachine {
     @Override
     public Snapshot snapshot() {
         byte[] bytes = value.getBytes(UTF_8);
-        return out -> out.write(bytes);
+        return Snapshot.of(bytes);
     }
 
     @Override

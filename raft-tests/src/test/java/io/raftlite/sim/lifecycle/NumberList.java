@@ -177,6 +177,7 @@ final class NumberList implements StateMachine {
             for (long number : copy) {
                 out.writeLong(number);
             }
+            out.close();
         };
     }
 
