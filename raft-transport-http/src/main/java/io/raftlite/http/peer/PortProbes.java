@@ -46,13 +46,17 @@ public final class PortProbes {
         this.electionTimeoutNanos = electionTimeout.toNanos();
     }
 
-    /** Returns what recent probes have shown about the node at an address, and starts another one if that is due. */
-    synchronized Verdict check(URI address) {
+    private Port port(URI address) {
         URI node = address.resolve("/");
         if (ports.size() >= MAX_NODES && !ports.containsKey(node)) {
             ports.values().removeIf(other -> !other.isInFlight);
         }
-        Port port = ports.computeIfAbsent(node, unused -> new Port());
+        return ports.computeIfAbsent(node, unused -> new Port());
+    }
+
+    /** Returns what recent probes have shown about the node at an address, and starts another one if that is due. */
+    synchronized Verdict check(URI address) {
+        Port port = port(address);
         boolean wasAccepted = port.verdict == Verdict.REACHABLE;
         // A success stays valid until all groups have seen it; they ask twice in each election timeout.
         if (network.nanoTime() - port.endedNanos >= (wasAccepted ? electionTimeoutNanos : electionTimeoutNanos / 4)) {
@@ -61,13 +65,12 @@ public final class PortProbes {
         return port.verdict;
     }
 
-    /** Completes with whether a node accepts connections; without a probe, unless the latest one has failed. */
-    public synchronized CompletableFuture<Boolean> hasRecovered(URI address) {
-        Port port = ports.get(address.resolve("/"));
-        if (port == null || !port.hasFailed) {
-            return CompletableFuture.completedFuture(true);
+    /** Completes with whether a node accepts connections. It probes, unless a probe has succeeded within an election timeout. */
+    public synchronized CompletableFuture<Boolean> accepts(URI address) {
+        Port port = port(address);
+        if (port.hasFailed || network.nanoTime() - port.endedNanos >= electionTimeoutNanos) {
+            probe(address, port);
         }
-        probe(address, port);
         return port.accepts.copy();
     }
 
