@@ -83,7 +83,7 @@ class ProgramGuardTest {
         first.digestFinalState();
         first.close();
 
-        assertThat(replayed(1, "b a b").difference()).isPresent();
+        assertThatThrownBy(() -> replayed(1, "b a b")).hasMessageContaining("gives another state");
         assertThat(replayed(2, "b a a").difference()).isEmpty();
     }
 
@@ -161,13 +161,14 @@ class ProgramGuardTest {
 
     @Test
     void entry_has_not_passed_during_the_replay_or_after_its_warning() throws IOException {
-        ProgramGuard first = replayed(1, "80");
+        ProgramGuard first = replayed(2, "80");
         first.digestFinalState();
         first.close();
 
-        assertThat(replayed(1, "80").hasPassed(1)).isTrue();
-        assertThat(replayed(1, "95").hasPassed(1)).isFalse();
-        assertThat(replayed(1, "95").hasPassed(2)).isTrue();
+        assertThat(replayed(2, "80").hasPassed(1)).isTrue();
+        ProgramGuard rolledBack = replayed(1, "95");
+        assertThat(rolledBack.hasPassed(1)).isFalse();
+        assertThat(rolledBack.hasPassed(2)).isTrue();
         run(FRESH);
         assertThat(start("c", log(1), 1).hasPassed(1)).isFalse();
     }
@@ -188,15 +189,15 @@ class ProgramGuardTest {
     }
 
     @Test
-    void other_state_does_not_become_the_reference_after_its_warning() throws IOException {
-        for (String state : List.of("80", "95")) {
-            ProgramGuard guard = replayed(1, state);
-            guard.digestFinalState();
-            guard.close();
-        }
+    void other_state_does_not_become_the_reference_after_its_refusal() throws IOException {
+        ProgramGuard guard = replayed(0, "80");
+        guard.digestFinalState();
+        guard.close();
 
-        assertThat(replayed(1, "95").difference()).isPresent();
-        assertThat(replayed(2, "80").difference()).isEmpty();
+        for (int start = 0; start < 2; start++) {
+            assertThatThrownBy(() -> replayed(0, "95")).hasMessageContaining("gives another state");
+        }
+        assertThat(replayed(0, "80").difference()).isEmpty();
     }
 
     @Test

@@ -186,11 +186,13 @@ class ChangedProgramTest {
 
     @Test
     @Tag("long")
-    void program_without_versions_is_warned_until_it_is_rolled_back() throws Exception {
+    void program_without_versions_is_refused_until_it_is_rolled_back() throws Exception {
         book(config(), new Hotel(0, 0, 99), 20);
 
-        assertThat(statusOf(new Hotel(0, 0, 14))).contains("replay-differs");
-        assertThat(statusOf(new Hotel(0, 0, 14))).contains("replay-differs");
+        for (int start = 0; start < 2; start++) {
+            assertThatThrownBy(() -> statusOf(new Hotel(0, 0, 14)))
+                    .hasMessageContainingAll("the replay of the entries", "delete their data directories");
+        }
         assertThat(statusOf(new Hotel(0, 0, 99))).doesNotContain("replay-differs");
     }
 

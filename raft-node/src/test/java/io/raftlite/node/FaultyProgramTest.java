@@ -78,9 +78,12 @@ class FaultyProgramTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, order, gives another state", "1, bill, gives other results and another state"})
-    void changed_price_halts_with_a_higher_version_or_other_results(int latest, String label, String reason)
-            throws Exception {
+    @CsvSource({
+        "2, order, gives another state",
+        "1, order, gives another state",
+        "1, bill, gives other results and another state"
+    })
+    void changed_price_halts(int latest, String label, String reason) throws Exception {
         order(new Shop(1, pieces -> 80));
 
         assertThatThrownBy(() -> RaftNode.check(config().build(), new Shop(latest, pieces -> 95, label)))
@@ -91,8 +94,9 @@ class FaultyProgramTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 95, order", "1, 2, 80, bill", "2, 1, 95, bill", "0, 0, 95, order"})
-    void every_other_difference_only_warns(int before, int latest, int price, String label) throws Exception {
+    @CsvSource({"1, 2, 80, bill", "2, 1, 95, bill", "0, 0, 80, bill"})
+    void other_texts_of_results_and_a_rollback_only_warn(int before, int latest, int price, String label)
+            throws Exception {
         order(new Shop(before, pieces -> 80));
 
         assertThat(statusOf(new Shop(latest, pieces -> price, label))).contains("replay-differs");
