@@ -33,7 +33,6 @@ class MachineUseTest {
 
     private void run(boolean hasDatabase) {
         use.claim("A", LOG, hasDatabase);
-        use.applying();
         state++;
         use.release();
     }

@@ -2,22 +2,28 @@ package io.raftlite.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ports.FreePorts;
+import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives one object of a typed machine to several members. */
 class UsedMachineTest {
@@ -133,11 +139,15 @@ class UsedMachineTest {
         assertThat(add(config(), sum, 1)).isEqualTo(111);
     }
 
-    @Test
-    void a_used_machine_can_begin_another_log() throws Exception {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 1_000})
+    void a_used_machine_begins_no_other_log(long firstIndex) throws Exception {
         add(config().inMemory(), sum, 100);
 
-        assertThat(add(config().inMemory(), sum, 1)).isEqualTo(101);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> add(config().firstIndex(firstIndex), sum, 1))
+                .withMessageContaining("Sum still has the state");
+        assertThat(add(config().firstIndex(firstIndex), new Sum(), 1)).isEqualTo(1);
     }
 
     @Test
@@ -155,15 +165,43 @@ class UsedMachineTest {
     }
 
     @Test
-    void a_new_member_halts_before_it_applies_the_same_log_to_a_used_machine() throws Exception {
+    void a_used_machine_joins_no_cluster() throws Exception {
         add(config(), sum, 100);
-        try (RaftNode leader = RaftNode.start(config().build(), new Sum());
-                RaftNode other = RaftNode.start(
-                        NodeConfig.joining("B", address(), address).inMemory().build(), sum)) {
-            assertThatThrownBy(() -> other.ready().join()).hasStackTraceContaining("Sum still has the state");
 
-            assertThat(sum.total).isEqualTo(100);
-            assertThat(leader.isStopping()).isFalse();
+        try (RaftNode leader = RaftNode.start(config().build(), new Sum())) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> RaftNode.start(
+                            NodeConfig.joining("B", address(), address)
+                                    .inMemory()
+                                    .build(),
+                            sum))
+                    .withMessageContaining("Sum still has the state");
+            assertThat(leader.status().configuration().members()).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_group_that_is_created_again_never_has_the_data_of_the_first(boolean isTyped) throws Exception {
+        StateMachine singleton = isTyped ? sum : new io.raftlite.node.Sum();
+        ByteBuffer command = isTyped ? sum.commands().encode(100L) : io.raftlite.node.Sum.number(100);
+        Semaphore calls = new Semaphore(0);
+        RaftGroups.Builder groups = RaftGroups.builder(config().build()).kind("sum", name -> {
+            calls.release();
+            return singleton;
+        });
+        try (RaftGroups node = groups.start()) {
+            assertThat(node.create("tenant", "sum", Set.of(), RETRY_TIMEOUT).join())
+                    .isTrue();
+            node.find("tenant").orElseThrow().submit(command).join();
+            assertThat(node.deleteGroup("tenant", RETRY_TIMEOUT).join()).isTrue();
+            calls.drainPermits();
+
+            node.create("tenant", "sum", Set.of(), Duration.ZERO).join();
+
+            // The second call shows that the first start has failed.
+            assertThat(calls.tryAcquire(2, 1, TimeUnit.MINUTES)).isTrue();
+            assertThat(node.find("tenant")).isEmpty();
         }
     }
 }
