@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import io.raftlite.typed.StateFinding.Severity;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -59,6 +60,11 @@ enum CollectionFault {
         return text;
     }
 
+    /** Commands run one at a time, so they do not need a concurrent collection. */
+    Severity severity() {
+        return this == CONCURRENT || this == CONCURRENT_MAP ? Severity.ADVICE : Severity.CHANGES_RESULTS;
+    }
+
     /** Returns the shapes that are never written as this type, because nothing could fix them when they are read. */
     static Map<CollectionShape, CollectionFault> refused(
             Class<?> declared, CollectionShape read, EncodingPurpose purpose) {
@@ -93,9 +99,10 @@ enum CollectionFault {
 
     /** @param read an empty collection, as it is read at the position of the live one */
     static Optional<CollectionFault> of(Object live, Object read) {
-        return ofClass(live, read)
+        Optional<CollectionFault> ofClass = ofClass(live, read);
+        return ofClass.filter(fault -> fault.severity() == Severity.CHANGES_RESULTS)
                 .or(() -> between(CollectionShape.of(live), CollectionShape.of(read)))
-                .or(() -> sortsAlike(live, read) ? Optional.empty() : Optional.of(COMPARATOR));
+                .or(() -> sortsAlike(live, read) ? ofClass : Optional.of(COMPARATOR));
     }
 
     private static Optional<CollectionFault> ofClass(Object live, Object read) {

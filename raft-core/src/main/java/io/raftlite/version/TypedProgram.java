@@ -14,6 +14,9 @@ public interface TypedProgram extends StateDigest.Source {
     /** Returns what prevents a snapshot, or else what a restore may change about the state, and the remedy. It has no data of the state. Thread-safe. */
     Optional<String> stateFault();
 
+    /** Returns the {@link #stateFault} if it prevents a snapshot. */
+    Optional<String> snapshotFault();
+
     /** Returns why the last {@link UnreadableResult} could not be encoded; on the applier's thread. */
     String resultFault();
 }

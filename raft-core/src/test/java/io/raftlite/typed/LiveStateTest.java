@@ -79,6 +79,11 @@ class LiveStateTest {
 
         @Override
         protected void restore(State restored) {}
+
+        @Override
+        protected boolean restoreRebuildsState() {
+            return true;
+        }
     }
 
     @Test

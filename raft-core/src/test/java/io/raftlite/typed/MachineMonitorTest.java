@@ -71,7 +71,7 @@ class MachineMonitorTest {
     }
 
     @Test
-    void what_may_be_harmless_is_one_warning_for_each_class_and_path() {
+    void a_finding_is_logged_once_for_each_class_and_path() {
         List<String> shared = new ArrayList<>();
         Supplier<Indexes> state = () -> new Indexes(shared, shared, new ConcurrentHashMap<>());
 
@@ -80,10 +80,9 @@ class MachineMonitorTest {
         }
         new Holder<Indexes>(state) {}.run();
 
-        assertThat(events.list).hasSize(4).allSatisfy(event -> {
-            assertThat(event.getLevel()).isEqualTo(Level.WARN);
-            assertThat(event.getFormattedMessage()).contains("may not bring back");
-        });
+        assertThat(events.list)
+                .extracting(ILoggingEvent::getLevel)
+                .containsExactly(Level.ERROR, Level.WARN, Level.ERROR, Level.WARN);
     }
 
     @Test

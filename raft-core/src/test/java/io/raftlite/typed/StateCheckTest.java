@@ -3,6 +3,7 @@ package io.raftlite.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.replica.Snapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,43 @@ class StateCheckTest {
                 .startsWith("state.open[].items is the same mutable object as state.byId[].items");
         assertThat(new Holder<List<Account>>(Collections.nCopies(2, new Account(1))) {}.faultAfter(1))
                 .contains("the same mutable object");
+    }
+
+    @Test
+    void no_snapshot_is_written_while_a_restore_would_change_results() throws IOException {
+        var machine = new Holder<Shop>(shopWithOneOrderTwice(new ArrayList<>())) {};
+        Snapshot unfaithful = machine.snapshot();
+        machine.state.open.clear();
+
+        assertThatThrownBy(() -> unfaithful.writeTo(OutputStream.nullOutputStream()))
+                .hasMessageContainingAll("results would differ", "state.open[].items");
+        unfaithful.writeCanonicalTo(OutputStream.nullOutputStream());
+        machine.snapshot().writeTo(OutputStream.nullOutputStream());
+        assertThat(TypedMachine.programOf(machine).snapshotFault()).isPresent();
+    }
+
+    @Test
+    void a_finding_still_prevents_a_snapshot_when_the_state_has_outgrown_the_check() {
+        var machine = new Holder<List<Set<Integer>>>(new ArrayList<>(List.of(new TreeSet<>()))) {};
+        assertThat(machine.faultAfter(1)).contains("would no longer sort");
+
+        machine.state.addAll(0, Collections.nCopies(50_000, Set.of()));
+
+        assertThatThrownBy(() -> machine.snapshot().writeTo(OutputStream.nullOutputStream()))
+                .hasMessageContaining("would no longer sort");
+    }
+
+    @Test
+    void a_concurrent_collection_prevents_a_snapshot_only_if_it_would_lose_its_order() throws IOException {
+        var hashed = new Holder<List<Map<String, Long>>>(List.of(new ConcurrentHashMap<>())) {};
+        var sorted = new Holder<List<Map<String, Long>>>(List.of(new ConcurrentSkipListMap<>())) {};
+
+        hashed.snapshot().writeTo(OutputStream.nullOutputStream());
+
+        assertThat(TypedMachine.programOf(hashed).stateFault()).isPresent();
+        assertThat(TypedMachine.programOf(hashed).snapshotFault()).isEmpty();
+        assertThatThrownBy(() -> sorted.snapshot().writeTo(OutputStream.nullOutputStream()))
+                .hasMessageContaining("would no longer sort");
     }
 
     @Test

@@ -172,7 +172,7 @@ class TypedSnapshotTest {
     @Test
     void a_nested_set_keeps_its_order_and_stays_sorted_if_its_type_says_so() throws IOException {
         Planner original = new Planner();
-        original.plan.tags.put("x", new TreeSet<>(List.of("b", "aa")));
+        original.plan.tags.put("x", new LinkedHashSet<>(List.of("aa", "b")));
         original.plan.hours.put("x", new TreeSet<>());
 
         Plan plan = restored(original, new Planner()).plan;

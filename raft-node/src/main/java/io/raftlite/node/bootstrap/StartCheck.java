@@ -15,6 +15,7 @@ import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.version.Program;
 import io.raftlite.version.ProgramGuard;
+import io.raftlite.version.TypedProgram;
 import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.util.Optional;
@@ -63,8 +64,10 @@ public record StartCheck(Optional<StateMachine> machine) {
             return;
         }
         // The replay changes the machine, so a node must refuse it afterwards.
-        program.state()
-                .ifPresent(typed -> typed.use().claimForReplay(data.state().orElseThrow()));
+        program.state().ifPresent(typed -> {
+            typed.use().claimForReplay(data.state().orElseThrow());
+            typed.monitor(config.name(), System::nanoTime);
+        });
         RaftConfig member = RaftConfig.builder(data.birth().self(), data.birth().cluster())
                 .name(config.name())
                 .incarnation(data.incarnation())
@@ -82,12 +85,29 @@ public record StartCheck(Optional<StateMachine> machine) {
             LogReplay.applyLog(
                     data, member, restorable, guard, Long.MAX_VALUE, entry -> timeMillis.set(entry.timeMillis()));
             tryMigrations(machine.get(), program, data, timeMillis.get());
+            if (program.state().isPresent()) {
+                requireFaithful(machine.get(), program.state().get());
+            }
         } catch (IOException refusal) {
             throw refusal;
         } catch (Exception halt) {
             throw new IOException("the node would halt: " + halt.getMessage(), halt);
         } finally {
             restorable.close();
+        }
+    }
+
+    /** A finding of the replay counts too: the program has the fault even while its state does not show it. */
+    private static void requireFaithful(StateMachine replayed, TypedProgram program) throws IOException {
+        try {
+            replayed.snapshot().release();
+        } catch (Exception noState) {
+            // A machine may have no state before its first command.
+        }
+        Optional<String> fault = program.snapshotFault();
+        if (fault.isPresent()) {
+            throw new IOException("the node would start, but write no snapshot and no backup, so its log would grow"
+                    + " (state-unfaithful): " + fault.get());
         }
     }
 
