@@ -22,12 +22,31 @@ public abstract sealed class RaftException extends RuntimeException {
 
         private final transient NodeId leader;
 
+        private final boolean isRemoved;
+
         public NotLeader(NodeId leader) {
             super(
                     leader.isNone()
                             ? "this node does not lead and knows no leader"
                             : "this node does not lead, " + leader + " does");
             this.leader = leader;
+            this.isRemoved = false;
+        }
+
+        private NotLeader() {
+            super("this node was removed from its cluster; send requests to a member");
+            this.leader = NodeId.NONE;
+            this.isRemoved = true;
+        }
+
+        /** Returns the refusal of a node that was removed from its cluster. */
+        public static NotLeader removed() {
+            return new NotLeader();
+        }
+
+        /** Returns whether this node was removed from its cluster, so that only another one can take the request. */
+        public boolean isRemoved() {
+            return isRemoved;
         }
 
         /** Returns the leader if known, else {@link NodeId#NONE}. */

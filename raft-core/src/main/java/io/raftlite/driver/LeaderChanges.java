@@ -1,6 +1,7 @@
 package io.raftlite.driver;
 
 import io.raftlite.NodeId;
+import io.raftlite.RaftException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,9 +52,10 @@ final class LeaderChanges {
     private final List<Subscription> subscriptions = new ArrayList<>();
 
     private volatile NodeId leader = NodeId.NONE;
+    private boolean isRemoved;
     private long changes;
 
-    /** Complete while a leader is known. */
+    /** Complete while a leader is known, or this member is removed. */
     private CompletableFuture<NodeId> known = new CompletableFuture<>();
 
     private MemberFutureCopies<NodeId> copies = new MemberFutureCopies<>(known);
@@ -62,23 +64,26 @@ final class LeaderChanges {
         this.callbacks = callbacks;
     }
 
-    /** Takes the leader after a step. */
-    void follow(NodeId now) {
-        if (now.equals(leader)) {
+    /** Takes the leader after a step. A removed member knows none, and will not get one. */
+    void follow(NodeId now, boolean isRemovedNow) {
+        if (now.equals(leader) && isRemovedNow == isRemoved) {
             return;
         }
         CompletableFuture<NodeId> awaited;
         List<Subscription> all;
         synchronized (this) {
-            if (!leader.isNone()) {
+            if (!leader.isNone() || isRemoved) {
                 known = new CompletableFuture<>();
             }
+            changes += now.equals(leader) ? 0 : 1;
             leader = now;
-            changes++;
+            isRemoved = isRemovedNow;
             awaited = known;
             all = List.copyOf(subscriptions);
         }
-        if (!now.isNone()) {
+        if (isRemovedNow) {
+            awaited.completeExceptionally(RaftException.NotLeader.removed());
+        } else if (!now.isNone()) {
             awaited.complete(now);
         }
         all.forEach(Subscription::scheduleIfDue);

@@ -31,8 +31,8 @@ final class MemberFutureCopies<T> {
 
     MemberFutureCopies(CompletableFuture<T> source) {
         this.source = source;
-        var unused = source.copy()
-                .whenComplete((value, failure) -> takeAll().forEach(copy -> copy.deferResult(value, failure)));
+        var unused =
+                source.whenComplete((value, failure) -> takeAll().forEach(copy -> copy.deferResult(value, failure)));
     }
 
     boolean isOf(CompletableFuture<T> future) {
@@ -42,7 +42,10 @@ final class MemberFutureCopies<T> {
     /** Makes a new future a copy, whose callbacks do not run on the thread that completes the source. */
     CompletableFuture<T> copy(MemberFuture<T> copy) {
         copy.onCallback(() -> keep(copy));
-        return add(copy) ? copy : source.copy();
+        if (!add(copy)) {
+            var unused = source.whenComplete(copy::end);
+        }
+        return copy;
     }
 
     private synchronized boolean add(MemberFuture<T> copy) {

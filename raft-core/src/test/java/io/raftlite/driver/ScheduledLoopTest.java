@@ -3,11 +3,13 @@ package io.raftlite.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Message;
+import io.raftlite.RaftException;
 import io.raftlite.Ready;
 import io.raftlite.typed.TypedMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +19,12 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which work of the only voter takes a task of its scheduler. The test runs the tasks itself, and no timer fires. */
@@ -320,20 +324,76 @@ class ScheduledLoopTest {
         assertThat(interrupted).containsExactly(false);
     }
 
-    /** The waiting thread runs the other task itself, unless the common pool has only one thread. */
-    @Test
-    void a_future_completes_while_its_waiter_runs_another_task_of_the_common_pool() throws IOException {
+    /** The waiting thread may run the other task itself: in the common pool, and from JDK 19 on in any other. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_future_completes_while_its_waiter_runs_another_task_of_its_pool(boolean isCommon) throws IOException {
         CompletableFuture<Long> result = leader().submit(sum, 7L);
         CompletableFuture<Long> waited = new CompletableFuture<>();
+        ForkJoinPool pool = isCommon ? ForkJoinPool.commonPool() : new ForkJoinPool(2);
 
-        ForkJoinPool.commonPool().execute(() -> {
-            var unused = CompletableFuture.runAsync(() -> {
-                runAll();
-                CompletableFuture.allOf(result).join();
-            });
+        pool.execute(() -> {
+            var unused = CompletableFuture.runAsync(
+                    () -> {
+                        runAll();
+                        CompletableFuture.allOf(result).join();
+                    },
+                    pool);
             waited.complete(result.join());
         });
 
         assertThat(waited).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(7L);
+        pool.shutdown();
+    }
+
+    @Test
+    void callbacks_get_the_real_exception() {
+        ReplicaDriver follower = builder()
+                .transport(message -> {}, (peer, snapshot) -> InputStream.nullInputStream())
+                .start(this::schedule);
+        List<Throwable> failures = new ArrayList<>();
+
+        for (CompletableFuture<?> call : List.of(follower.submit(sum, 7L), follower.awaitLeader())) {
+            var unused = call.whenComplete((result, failure) -> failures.add(failure));
+        }
+        runAll();
+        var unused = follower.stop();
+        runAll();
+        unused = follower.awaitLeader()
+                .handle((result, failure) -> failures.add(failure))
+                .thenRun(() -> {});
+
+        assertThat(failures)
+                .hasExactlyElementsOfTypes(
+                        RaftException.NotLeader.class,
+                        RaftException.NodeStopped.class,
+                        RaftException.NodeStopped.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MILLISECONDS", "MICROSECONDS", "NANOSECONDS"})
+    void a_clock_in_another_unit_halts_the_member_with_the_cause(TimeUnit unitOfClock) {
+        AtomicLong nanos = new AtomicLong();
+        Queue<Runnable> timers = new ArrayDeque<>();
+        ReplicaDriver member = builder()
+                .clock(() -> unitOfClock.convert(nanos.get(), TimeUnit.NANOSECONDS))
+                .transport(message -> {}, (peer, snapshot) -> InputStream.nullInputStream())
+                .start((task, delay, unit) -> (delay == 0 ? tasks : timers).add(() -> {
+                    nanos.addAndGet(unit.toNanos(delay));
+                    task.run();
+                }));
+
+        runAll();
+        timers.remove().run();
+        runAll();
+
+        if (unitOfClock == TimeUnit.NANOSECONDS) {
+            assertThat(member.stopped()).isNotDone();
+        } else {
+            assertThat(member.stopped())
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withMessageContaining("clock(System::nanoTime)");
+        }
     }
 }

@@ -15,12 +15,14 @@ import io.raftlite.Ready;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
+import io.raftlite.version.ApplyObserver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -287,10 +289,26 @@ class ReplicaTest {
     }
 
     @Test
+    void a_loop_of_the_program_must_give_an_incarnation() {
+        Replica.Workers workers = new Replica.Workers(loop::add, applier::add, Runnable::run);
+
+        assertThatThrownBy(() -> new Replica(
+                        config().build(),
+                        fresh("A"),
+                        message -> {},
+                        () -> now,
+                        new MemoryStorage(),
+                        fetch -> {},
+                        journal,
+                        workers))
+                .hasMessageContaining("RaftConfig.Builder.incarnation");
+    }
+
+    @Test
     void workers_that_work_at_once_may_let_a_reaction_submit_more() {
         Replica.Workers workers = new Replica.Workers(loop::add, Runnable::run, Runnable::run);
         Replica replica = new Replica(
-                config().build(),
+                config().incarnation(1).build(),
                 fresh("A"),
                 message -> {},
                 () -> now,
@@ -370,7 +388,18 @@ class ReplicaTest {
 
     private Replica replica(Storage storage, RaftConfig config, RecoveredState recovered) {
         Replica.Workers workers = new Replica.Workers(loop::add, applier::add, Runnable::run);
-        return new Replica(config, recovered, message -> {}, () -> now, storage, fetch -> {}, journal, workers);
+        Replica.Options options = new Replica.Options(LogLimit.NONE, Optional.empty());
+        return new Replica(
+                config,
+                recovered,
+                message -> {},
+                () -> now,
+                storage,
+                fetch -> {},
+                journal,
+                workers,
+                options,
+                ApplyObserver.NONE);
     }
 
     private static RecoveredState fresh(String... voters) {

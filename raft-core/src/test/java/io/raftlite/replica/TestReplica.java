@@ -11,6 +11,7 @@ import io.raftlite.RaftConfig;
 import io.raftlite.Ready;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.version.ApplyObserver;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -48,8 +49,17 @@ final class TestReplica {
         this.journal = journal;
         Replica.Options options = new Replica.Options(LogLimit.NONE, Optional.empty(), () -> 0, memory);
         Replica.Workers workers = new Replica.Workers(loop::add, applier::add, Runnable::run);
-        this.replica =
-                new Replica(config, recovered, sent::add, () -> now, storage, fetches::add, journal, workers, options);
+        this.replica = new Replica(
+                config,
+                recovered,
+                sent::add,
+                () -> now,
+                storage,
+                fetches::add,
+                journal,
+                workers,
+                options,
+                ApplyObserver.NONE);
     }
 
     /** Starts the only voter of a new cluster, and lets it lead. */

@@ -77,7 +77,7 @@ public class Forwarder {
             member.submit(CODECS, request.command(), request.key()).whenComplete((notes, failure) -> {
                 if (failure == null) {
                     send(from, new Result(request.key(), notes));
-                } else if (failure.getCause() instanceof RaftException.Rejected rejected) {
+                } else if (failure instanceof RaftException.Rejected rejected) {
                     send(from, new Rejection(request.key(), rejected.getMessage()));
                 }
             });

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -41,8 +42,11 @@ public class Main {
             for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
                 CompletableFuture<?> result =
                         execute(member, forwarder, notes, input.nextLine().split(" ", 3));
-                System.out.println(result.handle((value, failure) -> failure == null ? value : failure.getCause())
-                        .join());
+                try {
+                    System.out.println(result.join());
+                } catch (CompletionException failure) {
+                    System.out.println(failure.getCause());
+                }
             }
             member.stop().join();
         } finally {

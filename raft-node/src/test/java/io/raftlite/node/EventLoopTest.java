@@ -38,6 +38,7 @@ class EventLoopTest {
 
     private void start() {
         RaftConfig config = RaftConfig.builder(SELF, "c1")
+                .incarnation(1)
                 .seed(1)
                 .heartbeat(Duration.ofMillis(10))
                 .electionTimeout(Duration.ofMillis(50))

@@ -50,7 +50,7 @@ class LeadershipTest {
     @BeforeEach
     void lead() throws Exception {
         loop.start(new Replica(
-                RaftConfig.builder(SELF, "c1").seed(1).build(),
+                RaftConfig.builder(SELF, "c1").incarnation(1).seed(1).build(),
                 RecoveredState.fresh(Configuration.ofVoters(List.of(SELF))),
                 message -> {},
                 System::nanoTime,

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
+import io.raftlite.RaftException;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.typed.TypedMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -124,6 +126,32 @@ class DriverClusterTest {
         cluster.start(stopped);
         cluster.awaitCalm();
         assertThat(cluster.machine(stopped).commands).containsExactly(0L, 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_removed_member_says_so_also_after_a_restart(boolean wasLeader) {
+        var cluster = founded(3);
+        String leader = cluster.awaitLeader();
+        String removed = cluster.founders().stream()
+                .filter(id -> id.equals(leader) == wasLeader)
+                .findFirst()
+                .orElseThrow();
+        Journal.change(cluster, new ConfigurationChange.Remove(NodeId.of(removed)));
+
+        for (int start = 0; start < 2; start++) {
+            cluster.run(Duration.ofSeconds(10));
+            ReplicaDriver member = cluster.driver(removed);
+            for (CompletableFuture<?> call :
+                    List.of(member.submit(Journal.CODECS, 1L), member.read(() -> 1), member.awaitLeader())) {
+                Throwable reason = cluster.await(call.handle((result, failure) -> failure));
+                assertThat(reason).isInstanceOfSatisfying(RaftException.NotLeader.class, refusal -> assertThat(
+                                refusal.isRemoved())
+                        .isTrue());
+            }
+            cluster.crash(removed);
+            cluster.start(removed);
+        }
     }
 
     @Test

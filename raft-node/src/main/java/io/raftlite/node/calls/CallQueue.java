@@ -170,7 +170,7 @@ final class CallQueue implements AutoCloseable {
         }
         if (!timeout.isTotal() && !context.expectsLeader()) {
             // A client needs the rest of its timeout to ask the other nodes.
-            return Optional.of(new RaftException.NotLeader(NodeId.NONE));
+            return Optional.of(explained(new RaftException.NotLeader(NodeId.NONE)));
         }
         if (waiting.size() >= kind.capacityFactor() * MAX_WAITING) {
             return Optional.of(new RaftException.Overloaded(
@@ -180,6 +180,12 @@ final class CallQueue implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(new RaftException.Overloaded(
                         "the calls of this node that are waiting for results take all their memory; nothing was done"));
+    }
+
+    private RaftException explained(RaftException reason) {
+        return reason instanceof RaftException.NotLeader && context.status().removed()
+                ? RaftException.NotLeader.removed()
+                : reason;
     }
 
     private void enqueue(PendingCall pending) {
@@ -353,7 +359,7 @@ final class CallQueue implements AutoCloseable {
                     pending.extend(now + timeout.limit.toNanos());
                     // The client decides whether to retry at an overloaded leader.
                     boolean isOver = cause instanceof RaftException.Overloaded || pending.deadlineNanos() - now <= 0;
-                    reason = isOver ? pending.timedOut(true, context.reportedLeader()) : null;
+                    reason = isOver ? explained(pending.timedOut(true, context.reportedLeader())) : null;
                 }
                 if (reason == null) {
                     failed = attempt.leader;
@@ -415,7 +421,7 @@ final class CallQueue implements AutoCloseable {
                     if (left > 0) {
                         leftNanos = Math.min(leftNanos, left);
                     } else {
-                        RaftException reason = pending.timedOut(end(pending), context.reportedLeader());
+                        RaftException reason = explained(pending.timedOut(end(pending), context.reportedLeader()));
                         completions.add(() -> completer.complete(pending.result(), null, reason));
                     }
                 }

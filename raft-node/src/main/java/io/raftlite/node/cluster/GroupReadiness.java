@@ -7,7 +7,6 @@ import io.raftlite.node.NodeException;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.group.RunningGroup;
-import io.raftlite.node.members.MemberRegistration;
 import io.raftlite.protocol.StatusResponse.Condition;
 import java.io.IOException;
 import java.util.List;
@@ -70,9 +69,7 @@ public final class GroupReadiness {
 
     private String unready(String name) {
         String reason = groups.find(name)
-                .map(group -> MemberRegistration.isRemoved(group.status()) && !name.equals(Catalog.NAME)
-                        ? ""
-                        : group.obstacle())
+                .map(group -> group.status().removed() && !name.equals(Catalog.NAME) ? "" : group.obstacle())
                 .or(() -> managed.filter(own -> own.isOutdated(name)).map(own -> DamagedCopies.OUTDATED.detail()))
                 .or(() -> groups.failure(name).map(Condition::detail))
                 .orElse("the node has not opened it");
@@ -110,7 +107,7 @@ public final class GroupReadiness {
                                     && !own.isUnreportedMember(current, name));
                 })
                 .orElseGet(() -> !name.equals(Catalog.NAME)
-                        && copy.filter(MemberRegistration::isRemoved).isPresent());
+                        && copy.filter(Status::removed).isPresent());
     }
 
     /** Deletes a leftover at this node only, and returns whether there was a copy. */
