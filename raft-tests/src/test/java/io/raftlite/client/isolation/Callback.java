@@ -3,11 +3,12 @@ package io.raftlite.client.isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.RaftClientException;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Code of a program that blocks the first thread that runs it, until it is closed. */
+/** Code of a program that blocks the first thread that runs it, until it is closed. It may then throw a checked exception, as Kotlin can. */
 final class Callback implements Runnable, AutoCloseable {
     private final Thread creator = Thread.currentThread();
     private final CompletableFuture<Thread> entered = new CompletableFuture<>();
@@ -37,8 +38,20 @@ final class Callback implements Runnable, AutoCloseable {
         }
         // A blocked timer would fail all tests in the JVM, and hide which of them is at fault.
         if (entered.complete(thread) && !hasRunOnTimer && !thread.equals(creator)) {
-            released.join();
+            if (released.join()) {
+                Callback.<RuntimeException>raise(new IOException("planted"));
+            }
         }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> void raise(Exception failure) throws E {
+        throw (E) failure;
+    }
+
+    /** Ends the block with a checked exception. */
+    void fail() {
+        released.complete(true);
     }
 
     /** Ends the wait for this callback with a failure that repeats the attempt, unless it has run. */
@@ -71,6 +84,6 @@ final class Callback implements Runnable, AutoCloseable {
 
     @Override
     public void close() {
-        released.complete(true);
+        released.complete(false);
     }
 }

@@ -17,11 +17,17 @@ public final class ClientApi {
     private ClientApi() {}
 
     public static Stream<Executable> all() throws IOException {
-        return Files.readAllLines(Path.of("..", "raft-client", "api.txt")).stream()
+        return of("raft-client").filter(member -> Modifier.isPublic(member.getModifiers()));
+    }
+
+    /** Returns the public and protected members in the {@code api.txt} of any module. */
+    public static Stream<Executable> of(String module) throws IOException {
+        return Files.readAllLines(Path.of("..", module, "api.txt")).stream()
                 .map(line -> line.substring(0, line.indexOf(':')))
                 .distinct()
                 .flatMap(ClientApi::members)
-                .filter(member -> Modifier.isPublic(member.getModifiers()) && !member.isSynthetic())
+                .filter(member ->
+                        (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0 && !member.isSynthetic())
                 .sorted(Comparator.comparing(ClientApi::name));
     }
 

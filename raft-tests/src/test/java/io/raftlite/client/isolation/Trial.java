@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Tries one row at one outcome, with a client of its own behind a proxy.
  *
  * <p>The proxy is paused while the callbacks are attached, so that no future is complete before. Three callbacks of the row then
- * block at the same time: whichever the client runs first, the others must not wait for it.
+ * block at the same time: whichever the client runs first, the others must not wait for it. After a success they end with a checked exception, which must stop nothing either.
  */
 final class Trial implements AutoCloseable {
     private static final Duration SHORT = Duration.ofSeconds(2);
@@ -114,6 +114,11 @@ final class Trial implements AutoCloseable {
             assertContinues(client.group("store"));
         }
         await("another client", otherClient);
+        if (outcome == Outcome.SUCCESS) {
+            blocked.forEach(Callback::fail);
+            retry("a call of the same kind after an exception", expectedAt(outcome), this::callAgain);
+            assertContinues(store);
+        }
         blocked.forEach(Callback::close);
         await("the return of close()", caused);
         return true;

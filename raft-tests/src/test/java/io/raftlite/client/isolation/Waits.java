@@ -26,14 +26,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.DynamicTest;
 
 /** Threads and waits for tests in which any call may hang. */
-final class Waits {
+public final class Waits {
     /** A shorter wait, as with {@code -Draft.wait.seconds=10}, shows failures sooner. */
     static final Duration WAIT = Duration.ofSeconds(Long.getLong("raft.wait.seconds", 60));
 
     /** A timeout that no test reaches. */
     static final Duration NEVER = Duration.ofHours(1);
 
-    interface Step {
+    public interface Step {
         void run() throws Exception;
     }
 
@@ -112,7 +112,7 @@ final class Waits {
     }
 
     /** Runs steps side by side, because they mostly wait, and reports each as a test. {@code -Draft.rows=REGEX} selects some. */
-    static List<DynamicTest> concurrently(Map<String, Step> steps, int threads) {
+    public static List<DynamicTest> concurrently(Map<String, Step> steps, int threads) {
         Pattern wanted = Pattern.compile(System.getProperty("raft.rows", ""));
         ExecutorService pool = Executors.newFixedThreadPool(threads, Waits::daemon);
         List<DynamicTest> tests = new ArrayList<>();
