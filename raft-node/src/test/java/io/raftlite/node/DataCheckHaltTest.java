@@ -6,12 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.typed.TypedMachine;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,36 +23,115 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataCheckHaltTest {
-    /** Has one number more than it has received. */
-    private static final class Wrong extends EmbeddedCluster.Numbers {
+    /** One class for all members, because only members of one program are compared. */
+    private static final class Counted extends EmbeddedCluster.Numbers {
+        private final CountDownLatch compared = new CountDownLatch(1);
+        private volatile BooleanSupplier isWrong;
+
+        Counted(boolean isWrong) {
+            this.isWrong = () -> isWrong;
+        }
+
         @Override
         public Snapshot snapshot() {
-            return Snapshot.of(new byte[] {(byte) (applied.size() + 1)});
+            if (!applied.isEmpty()) {
+                compared.countDown();
+            }
+            return Snapshot.of(new byte[] {(byte) (applied.size() + (isWrong.getAsBoolean() ? 1 : 0))});
         }
     }
 
-    private static final class Right extends EmbeddedCluster.Numbers {
-        @Override
-        public Snapshot snapshot() {
-            return Snapshot.of(new byte[] {(byte) applied.size()});
+    /** Appends its commands to a list that begins with the given numbers. */
+    private static class Appending extends TypedMachine<Long, Integer, List<Long>> {
+        private List<Long> numbers;
+
+        Appending(Long... first) {
+            numbers = new ArrayList<>(List.of(first));
         }
+
+        @Override
+        protected Integer apply(Long number) {
+            numbers.add(number);
+            return numbers.size();
+        }
+
+        @Override
+        protected List<Long> state() {
+            return numbers;
+        }
+
+        @Override
+        protected void restore(List<Long> state) {
+            numbers = state;
+        }
+    }
+
+    @Test
+    void a_typed_member_with_other_data_halts_by_default(@TempDir Path directory) throws Exception {
+        Map<String, URI> members = members();
+        try (RaftNode a = RaftNode.start(config(members, "A", directory).build(), new Appending(1L, 2L));
+                RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Appending(1L, 2L))) {
+            CompletableFuture.allOf(a.ready(), b.ready()).get(1, TimeUnit.MINUTES);
+            try (RaftNode c = RaftNode.start(config(members, "C", directory).build(), new Appending(1L, 3L))) {
+                assertThatThrownBy(() -> c.stopped().get(3, TimeUnit.MINUTES))
+                        .hasMessageContaining("its data differs from that of most members");
+            }
+        }
+    }
+
+    /** The web handler of A counts the checks of C, each of which begins with a request for index 0. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void neither_another_program_nor_another_order_of_a_list_halts_a_member(
+            boolean isOtherProgram, @TempDir Path directory) throws Exception {
+        Map<String, URI> members = members();
+        Appending other = isOtherProgram ? new Appending(1L, 3L) {} : new Appending(2L, 1L);
+        CountDownLatch checks = new CountDownLatch(3);
+        NodeConfig quiet =
+                config(members, "A", directory).checkData(Duration.ZERO).build();
+        try (RaftNode a = RaftNode.start(quiet, new Appending(1L, 2L), (node, api) -> exchange -> {
+                    if (exchange.getRequestPath().endsWith("/digest")
+                            && exchange.getQueryString().equals("index=0")) {
+                        checks.countDown();
+                    }
+                    api.handleRequest(exchange);
+                });
+                RaftNode b = RaftNode.start(
+                        config(members, "B", directory).checkData(Duration.ZERO).build(), new Appending(1L, 2L))) {
+            CompletableFuture.allOf(a.ready(), b.ready()).get(1, TimeUnit.MINUTES);
+            try (RaftNode c = RaftNode.start(
+                    config(members, "C", directory)
+                            .checkData(Duration.ofMillis(1))
+                            .build(),
+                    other)) {
+                assertThat(checks.await(1, TimeUnit.MINUTES)).isTrue();
+                assertThat(c.isStopping()).isFalse();
+            }
+        }
+    }
+
+    private static Map<String, URI> members() {
+        Map<String, URI> members = new TreeMap<>();
+        for (String id : List.of("A", "B", "C")) {
+            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
+        }
+        return members;
     }
 
     @Test
     void a_member_with_other_data_than_most_halts_and_never_starts_with_it_again(@TempDir Path directory)
             throws Exception {
-        Map<String, URI> members = new TreeMap<>();
-        for (String id : new String[] {"A", "B", "C"}) {
-            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
-        }
+        Map<String, URI> members = members();
         NodeConfig watched = config(members, "C", directory)
                 .checkData(Duration.ofMillis(100))
                 .build();
-        try (RaftNode a = RaftNode.start(config(members, "A", directory).build(), new Right());
-                RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Right());
-                RaftNode c = RaftNode.start(watched, new Wrong())) {
+        try (RaftNode a = RaftNode.start(config(members, "A", directory).build(), new Counted(false));
+                RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Counted(false));
+                RaftNode c = RaftNode.start(watched, new Counted(true))) {
             assertThatThrownBy(() -> c.stopped().get(1, TimeUnit.MINUTES))
                     .isInstanceOf(ExecutionException.class)
                     .hasMessageContaining("its data differs from that of most members");
@@ -57,40 +140,24 @@ class DataCheckHaltTest {
             assertThat(b.isStopping()).isFalse();
         }
 
-        assertThatThrownBy(() -> RaftNode.start(watched, new Right()))
+        assertThatThrownBy(() -> RaftNode.start(watched, new Counted(false)))
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("raft-client members repair C");
-    }
-
-    /** Its data is right until its node leads. */
-    private static final class Failing extends EmbeddedCluster.Numbers {
-        private final CountDownLatch compared = new CountDownLatch(1);
-        private volatile BooleanSupplier leads = () -> false;
-
-        @Override
-        public Snapshot snapshot() {
-            compared.countDown();
-            int more = leads.getAsBoolean() ? 1 : 0;
-            return Snapshot.of(new byte[] {(byte) (applied.size() + more)});
-        }
     }
 
     @Test
     @Tag("long")
     void a_member_whose_data_has_gone_wrong_does_not_keep_the_lead(@TempDir Path directory) throws Exception {
-        Map<String, URI> members = new TreeMap<>();
-        for (String id : new String[] {"A", "B", "C"}) {
-            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
-        }
+        Map<String, URI> members = members();
         NodeConfig watched =
                 config(members, "C", directory).checkData(Duration.ofDays(1)).build();
-        Failing machine = new Failing();
-        try (RaftNode a = RaftNode.start(config(members, "A", directory).build(), new Right());
-                RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Right())) {
-            a.ready().get(1, TimeUnit.MINUTES);
+        Counted machine = new Counted(false);
+        try (RaftNode a = RaftNode.start(config(members, "A", directory).build(), new Counted(false));
+                RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Counted(false))) {
+            a.submit(EmbeddedCluster.Numbers.bytes(1)).get(1, TimeUnit.MINUTES);
             try (RaftNode c = RaftNode.start(watched, machine)) {
                 machine.compared.await();
-                machine.leads = () -> c.status().isLeader();
+                machine.isWrong = () -> c.status().isLeader();
 
                 // It rests ten times as long as the first comparison took, and may lose the lead meanwhile.
                 await().atMost(Duration.ofMinutes(9)).until(() -> {

@@ -21,8 +21,6 @@ public final class DigestComparison {
 
     public static final int ATTEMPTS = 10;
 
-    private static final int MARGIN = 100;
-
     private DigestComparison() {}
 
     /**
@@ -36,7 +34,8 @@ public final class DigestComparison {
                 .mapToLong(response -> response.appliedIndex() - index)
                 .max()
                 .orElse(0);
-        return passed > 0 ? ahead + 2 * passed + MARGIN : 0;
+        // In proportion to the commands that came meanwhile, because a member waits only briefly for its index.
+        return passed > 0 ? 2 * (ahead + passed) : 0;
     }
 
     /** Returns the hash that more than half of a number of members have. */

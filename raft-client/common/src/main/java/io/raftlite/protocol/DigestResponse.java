@@ -15,9 +15,9 @@ public record DigestResponse(long index, Optional<String> sha256, long appliedIn
 
     private static final String OF_PROGRAM = ", program version ";
 
-    /** Returns the {@code version} of a member. That of a first version is the release alone, as before release 1.6. */
-    public static String version(String release, long knownByProgram) {
-        return knownByProgram == 1 ? release : release + OF_PROGRAM + knownByProgram;
+    /** Returns the {@code version} of a member with a state machine of the user. */
+    public static String version(String release, long knownByProgram, String codeFingerprint) {
+        return release + OF_PROGRAM + knownByProgram + ", code " + codeFingerprint;
     }
 
     /** Returns whether another member has the same hash and release, whichever version its program knows. */

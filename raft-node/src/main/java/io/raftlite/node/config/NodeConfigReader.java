@@ -132,9 +132,11 @@ public final class NodeConfigReader {
                 .wire(wire())
                 .hosts(hosts())
                 .drain(Durations.parse("--drain", settings.get(Setting.DRAIN)))
-                .checkData(Durations.parse("--check-data", settings.get(Setting.CHECK_DATA)))
                 .bootstrap(bootstrap())
                 .firstIndex(firstIndex());
+        if (!settings.isDefault(Setting.CHECK_DATA)) {
+            node.checkData(Durations.parse("--check-data", settings.get(Setting.CHECK_DATA)));
+        }
         if (settings.isSet(Setting.RESTORE)) {
             node.restore(path(Setting.RESTORE));
         }

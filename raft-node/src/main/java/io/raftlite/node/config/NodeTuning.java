@@ -27,7 +27,7 @@ public record NodeTuning(
         Optional<TlsConfig> tls,
         Duration retryTimeout,
         Duration drain,
-        Duration checkData,
+        Optional<Duration> checkData,
         boolean acceptsChangedProgram,
         Optional<BackupSchedule.Settings> backups,
         Bootstrap bootstrap,
@@ -62,7 +62,8 @@ public record NodeTuning(
         require(
                 zone.matches("[A-Za-z0-9._-]{0,63}"),
                 "zone '" + zone + "' must have at most 63 letters, digits, dots, - and _, like eu-1a");
-        require(!checkData.isNegative(), "checkData " + checkData + " must be 0 or more");
+        checkData.ifPresent(
+                interval -> require(!interval.isNegative(), "checkData " + interval + " must be 0 or more"));
         require(
                 firstIndex > 0 && firstIndex <= MAX_FIRST_INDEX,
                 "firstIndex " + firstIndex + " is not in 1.." + MAX_FIRST_INDEX);

@@ -164,8 +164,8 @@ public enum Setting {
             Topic.BACKUPS,
             "check-data",
             "DURATION",
-            "0s",
-            "how often this node compares its data with the others', such as 1d, or 0s for never; it halts if its data differs"),
+            "1d",
+            "how often this node compares its data with the others', or 0s for never; it halts if its data differs"),
     LOG_LEVEL(Topic.LOG, "log-level", "LEVEL", "info", "error, warn, info, debug or trace"),
     LOG_FORMAT(Topic.LOG, "log-format", "FORMAT", "text", "text, or json for one object per line"),
     HIDE_COMMANDS(

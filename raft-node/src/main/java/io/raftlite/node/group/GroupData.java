@@ -25,11 +25,13 @@ import java.util.Optional;
  * What a group opens before it runs.
  *
  * @param directory empty in memory
- * @param machine the program's state machine, or that of its database
+ * @param given the program's state machine
+ * @param machine that one, or the machine of its database
  */
 record GroupData(
         Birth birth,
         Optional<DataDirectory> directory,
+        StateMachine given,
         StateMachine machine,
         Optional<NodeDatabase> database,
         ProgramGuard.Start program) {
@@ -50,6 +52,7 @@ record GroupData(
             return new GroupData(
                     birth,
                     Optional.empty(),
+                    machine,
                     driven,
                     database,
                     ProgramGuard.Start.unrecorded(program, isFromBackup(given) ? 0 : 1));
@@ -75,7 +78,8 @@ record GroupData(
                 start = ProgramGuard.Start.unrecorded(program, base.index() + 1);
             }
         }
-        return new GroupData(directory.birth(), Optional.of(directory), driven, database, start.storingIn(store));
+        return new GroupData(
+                directory.birth(), Optional.of(directory), machine, driven, database, start.storingIn(store));
     }
 
     private static void requireFit(MachineUse use, DataDirectory directory) {

@@ -3,6 +3,7 @@ package io.raftlite.node.group;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.backup.NodeBackups;
 import io.raftlite.node.bootstrap.NodeBootstrap;
@@ -18,7 +19,11 @@ import io.raftlite.node.recovery.RecoverableGroup;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.LogGrowth;
 import io.raftlite.node.threads.SerialTask;
+import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.StateMachine;
+import io.raftlite.typed.TypedMachine;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,9 +71,7 @@ final class GroupTasks {
         schedule.ifPresent(own -> host.scheduleBackups(
                 lifecycle, () -> own.run(group, data.birth().cluster(), group::backup)));
         checkMembership(member);
-        if (!config.settings().checkData().isZero()) {
-            checkData(member);
-        }
+        checkData(member);
     }
 
     private void registerWithHost() {
@@ -106,10 +109,20 @@ final class GroupTasks {
         }
     }
 
+    /** Returns how often the data is compared; zero for never. Equal states of other machines may have different snapshots. */
+    static Duration dataInterval(NodeConfig config, StateMachine given) {
+        boolean isCanonical = given instanceof StoreReport
+                || (given instanceof TypedMachine && !(given instanceof DurableStateMachine));
+        return config.settings().checkData().orElse(isCanonical ? Duration.ofDays(1) : Duration.ZERO);
+    }
+
     private void checkData(LocalMember member) {
-        ConsistencyMonitor monitor =
-                new ConsistencyMonitor(member, config.settings().checkData(), group::digest, this::haltForWrongData);
-        group.everySecond("the check of its data", () -> monitor.isDue() && isReady(), monitor::check);
+        Duration interval = dataInterval(config, data.given());
+        if (!interval.isZero()) {
+            ConsistencyMonitor monitor = new ConsistencyMonitor(
+                    member, interval, group.report()::digestVersion, group::digest, this::haltForWrongData);
+            host.groupChecks().addDataCheck(lifecycle, () -> monitor.isDue() && isReady(), monitor::check);
+        }
     }
 
     private boolean isReady() {
@@ -124,6 +137,10 @@ final class GroupTasks {
 
     /** Halts the node because its data is wrong, and makes all later starts with it fail. */
     private void haltForWrongData(String reason) {
+        if (lifecycle.isStopping()) {
+            // The directory may belong to another group by now.
+            return;
+        }
         data.directory().ifPresent(directory -> directory.condemn(reason));
         group.haltWith(new IllegalStateException(reason, DamagedDataException.withRemedy(reason)));
     }

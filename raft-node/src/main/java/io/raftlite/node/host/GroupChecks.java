@@ -7,9 +7,13 @@ import io.raftlite.node.threads.SerialTask;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -38,12 +42,18 @@ public final class GroupChecks {
         long checkFiles();
     }
 
+    private record DataCheck(BooleanSupplier isDue, Runnable run) {}
+
     /** No further group is checked in a second once this much was read. Each check of a log counts, so that is 16 logs at most. */
     private static final long BYTES_PER_SECOND = 4 << 20;
 
     private static final int COMPARISONS_PER_RUN = 64;
 
     private final Queue<Group> groups = new ConcurrentLinkedQueue<>();
+
+    /** In the order of their turns; guarded by itself. */
+    private final Set<DataCheck> dataChecks = new LinkedHashSet<>();
+
     private final SerialTask comparisons;
 
     private final Turns stalled = new Turns(Group::isStalled);
@@ -76,12 +86,46 @@ public final class GroupChecks {
         this.comparisons = checks.add(
                 name + " [STATE] the check of stalls", () -> groups.stream().anyMatch(Group::isStalled), this::compare);
         checks.add(name + " [DISK] the check of the files", () -> !groups.isEmpty(), this::checkFiles);
+        checks.add(
+                name + " [MEMBER] the check of the data", () -> nextDataCheck().isPresent(), this::checkData);
     }
 
     /** Checks a group until it stops serving. */
     public void add(GroupLifecycle lifecycle, Group group) {
         groups.add(group);
         lifecycle.onceServed(() -> groups.remove(group));
+    }
+
+    /** Compares the data of a group whenever that is due, but of one group in a second at most. {@code isDue} must not block. */
+    public void addDataCheck(GroupLifecycle lifecycle, BooleanSupplier isDue, Runnable run) {
+        DataCheck check = new DataCheck(isDue, run);
+        synchronized (dataChecks) {
+            dataChecks.add(check);
+        }
+        lifecycle.onceServed(() -> {
+            synchronized (dataChecks) {
+                dataChecks.remove(check);
+            }
+        });
+    }
+
+    private Optional<DataCheck> nextDataCheck() {
+        List<DataCheck> all;
+        synchronized (dataChecks) {
+            all = List.copyOf(dataChecks);
+        }
+        return all.stream().filter(check -> check.isDue.getAsBoolean()).findFirst();
+    }
+
+    void checkData() {
+        nextDataCheck().ifPresent(check -> {
+            synchronized (dataChecks) {
+                if (dataChecks.remove(check)) {
+                    dataChecks.add(check);
+                }
+            }
+            check.run.run();
+        });
     }
 
     /** Starts the comparisons now, because reads wait for their result. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * at intervals. If more than half of the members have the same data, and this one has other data, the node halts and never
  * starts with it again, so that it never leads with it.
  *
- * <p>Each member decides only about itself, so no message can halt another one.
+ * <p>Each member decides only about itself, so no message can halt another one. It counts only members that run the same program: another
+ * one may write the same state in another form, or be the faulty one.
  */
 public final class ConsistencyMonitor {
     private static final Logger logger = LoggerFactory.getLogger(ConsistencyMonitor.class);
@@ -29,16 +30,33 @@ public final class ConsistencyMonitor {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * A new leader waits this many times as long as the last comparison took, so frequent elections do not cause constant
-     * hashing.
+     * A new leader, and a retry, wait this many times as long as the last comparison took, so they cause no constant hashing.
      */
     private static final long IDLE_FACTOR = 10;
 
     /** The timeout for another member's hash; hashing a large state is slow. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The data of this member. */
+    public interface Data {
+        /** Returns the hash of the state after an index; see {@code ServedNode.digest}. */
+        CompletableFuture<Optional<String>> digest(long index, boolean isUnordered);
+    }
+
+    /** @param hashes those that members have reported, this member's first */
+    private record Result(long index, List<String> hashes, int members) {
+        boolean isOutvoted() {
+            return DigestComparison.majority(hashes, members)
+                    .filter(most -> !most.equals(hashes.get(0)))
+                    .isPresent();
+        }
+    }
+
     private final LocalMember node;
-    private final LongFunction<CompletableFuture<Optional<String>>> digests;
+    private final Supplier<String> version;
+    private final Data data;
     private final Consumer<String> halt;
     private final String name;
     private final long intervalNanos;
@@ -48,18 +66,16 @@ public final class ConsistencyMonitor {
     private boolean led;
 
     /**
-     * @param digests returns the hash of this member's state after an index
+     * @param version returns what names this member's program in a {@link DigestResponse}
      * @param halt halts this member for good, with a reason
      */
     public ConsistencyMonitor(
-            LocalMember node,
-            Duration interval,
-            LongFunction<CompletableFuture<Optional<String>>> digests,
-            Consumer<String> halt) {
+            LocalMember node, Duration interval, Supplier<String> version, Data data, Consumer<String> halt) {
         this.node = node;
         this.name = node.name();
         this.intervalNanos = interval.toNanos();
-        this.digests = digests;
+        this.version = version;
+        this.data = data;
         this.halt = halt;
     }
 
@@ -78,77 +94,96 @@ public final class ConsistencyMonitor {
     /** Compares the data; blocks. */
     public void check() {
         long now = System.nanoTime();
-        long pauseNanos = PAUSE_NANOS;
+        boolean isCompared = false;
         try {
-            if (compare()) {
-                pauseNanos = intervalNanos;
-            }
+            isCompared = compare();
         } catch (Exception | OutOfMemoryError failure) {
             logger.warn("{} [MEMBER] could not compare its data with that of the others", name, failure);
         }
         comparedNanos = System.nanoTime();
         tookNanos = comparedNanos - now;
-        dueNanos = comparedNanos + Math.min(intervalNanos, pauseNanos);
+        long retryNanos = Math.min(intervalNanos, Math.max(PAUSE_NANOS, IDLE_FACTOR * tookNanos));
+        dueNanos = comparedNanos + (isCompared ? intervalNanos : retryNanos);
     }
 
-    /** Returns whether this member's data was compared with that of another, by the rules of {@link DigestComparison}. */
+    /** Returns whether this member's data was compared with that of another. */
     private boolean compare() {
+        List<Member> peers = comparablePeers();
+        Optional<Result> first = peers.isEmpty() ? Optional.empty() : collect(peers, /* isUnordered= */ false);
+        if (first.isEmpty()) {
+            return false;
+        }
+        Result found = first.get();
+        if (found.hashes.stream().distinct().count() == 1) {
+            logger.info("{} [MEMBER] {} members have the same data index={}", name, found.hashes.size(), found.index);
+            return true;
+        }
+        logger.warn(
+                "{} [MEMBER] the members have different data index={}; compare them: raft-client check data",
+                name,
+                found.index);
+        if (!found.isOutvoted()) {
+            return true;
+        }
+        // A correct program may fill a list of its state from a hash map, whose order differs between members.
+        Optional<Result> second = collect(peers, /* isUnordered= */ true);
+        if (second.filter(Result::isOutvoted).isPresent()) {
+            halt.accept("its data differs from that of most members since index " + found.index
+                    + " at the latest; save its directory, because the others may be the wrong ones; unless its group was created at run time, move its directory aside, and start it again; then run: "
+                    + new MemberAdvice(node.status().self(), node.url()).repair());
+        }
+        return second.filter(result -> result.hashes.size() >= found.hashes.size())
+                .isPresent();
+    }
+
+    /** Returns the other members that respond, and run the same program. Index 0 costs no hashing once a command was applied. */
+    private List<Member> comparablePeers() {
+        Status status = node.status();
+        return status.configuration().members().stream()
+                .filter(member -> !member.id().equals(status.self()))
+                .filter(member -> fetch(member, "0", VERSION_TIMEOUT).isPresent())
+                .toList();
+    }
+
+    /** Collects hashes by the rules of {@link DigestComparison}; empty without this member's and another one. */
+    private Optional<Result> collect(List<Member> peers, boolean isUnordered) {
         long ahead = 0;
         for (int attempt = 1; attempt <= DigestComparison.ATTEMPTS; attempt++) {
             Status status = node.status();
             long index = status.commitIndex() + ahead;
+            String query = index + (isUnordered ? "&unordered=true" : "");
             List<CompletableFuture<DigestResponse>> requests = new ArrayList<>();
-            requests.add(digests.apply(index)
+            requests.add(data.digest(index, isUnordered)
                     .thenApply(
-                            own -> new DigestResponse(index, own, node.status().appliedIndex(), node.release())));
-            status.configuration().members().stream()
-                    .filter(member -> !member.id().equals(status.self()))
-                    .forEach(member -> requests.add(
-                            CompletableFuture.supplyAsync(() -> fetchDigest(member, index), node.background())));
-            List<DigestResponse> results =
+                            own -> new DigestResponse(index, own, node.status().appliedIndex(), "")));
+            peers.stream()
+                    .filter(member -> status.configuration().contains(member.id()))
+                    .forEach(member -> requests.add(CompletableFuture.supplyAsync(
+                            () -> fetch(member, query, TIMEOUT).orElse(DigestResponse.NONE), node.background())));
+            List<DigestResponse> responses =
                     requests.stream().map(CompletableFuture::join).toList();
-            ahead = DigestComparison.nextAhead(ahead, index, results);
-            if (ahead == 0 && results.get(0).isKnown()) {
-                List<String> known = results.stream()
-                        .flatMap(result -> result.sha256().stream())
+            ahead = DigestComparison.nextAhead(ahead, index, responses);
+            if (ahead == 0 && responses.get(0).isKnown()) {
+                List<String> hashes = responses.stream()
+                        .flatMap(response -> response.sha256().stream())
                         .toList();
-                judge(index, known, results.size());
-                return known.size() > 1;
+                int members = status.configuration().members().size();
+                return hashes.size() > 1 ? Optional.of(new Result(index, hashes, members)) : Optional.empty();
             }
         }
         logger.info("{} [MEMBER] could not compare its data, because there are too many commands", name);
-        return false;
+        return Optional.empty();
     }
 
-    /** Fetches a member's hash. That of another release or program version is ignored: it may serialize differently, or be the faulty one. */
-    private DigestResponse fetchDigest(Member member, long index) {
+    /** Returns a member's response; empty if it has none, or runs another program. */
+    private Optional<DigestResponse> fetch(Member member, String query, Duration timeout) {
         try {
             DigestResponse response = RecordJson.read(
-                    DigestResponse.class, node.peers().get(member.address() + DigestComparison.PATH + index, TIMEOUT));
-            return response.version().equals(node.release()) ? response : DigestResponse.NONE;
+                    DigestResponse.class, node.peers().get(member.address() + DigestComparison.PATH + query, timeout));
+            return Optional.of(response).filter(any -> response.version().equals(version.get()));
         } catch (Exception failure) {
             logger.debug("{} [MEMBER] {} does not report its data", name, member.id(), failure);
-            return DigestResponse.NONE;
-        }
-    }
-
-    /** @param known the hashes that members have reported, this member's first */
-    private void judge(long index, List<String> known, int members) {
-        String own = known.get(0);
-        Optional<String> majority = DigestComparison.majority(known, members);
-        if (known.size() < 2) {
-            logger.debug("{} [MEMBER] no other member reports its data index={}", name, index);
-        } else if (known.stream().allMatch(own::equals)) {
-            logger.info("{} [MEMBER] {} members have the same data index={}", name, known.size(), index);
-        } else if (majority.isEmpty() || majority.get().equals(own)) {
-            logger.warn(
-                    "{} [MEMBER] the members have different data index={}; compare them: raft-client check data",
-                    name,
-                    index);
-        } else {
-            halt.accept("its data differs from that of most members since index " + index
-                    + " at the latest; save its directory, because the others may be the wrong ones; unless its group was created at run time, move its directory aside, and start it again; then run: "
-                    + new MemberAdvice(node.status().self(), node.url()).repair());
+            return Optional.empty();
         }
     }
 }

@@ -12,7 +12,6 @@ import java.util.function.Supplier;
  * The member of a group that runs in this process, as seen by the classes of this package.
  *
  * @param name its name in the log
- * @param release the version of this program
  * @param url its advertised address
  * @param statuses returns its status; the same object as long as nothing changes
  * @param addresses returns where a member was reached last
@@ -20,7 +19,6 @@ import java.util.function.Supplier;
  */
 public record LocalMember(
         String name,
-        String release,
         URI url,
         String cluster,
         Supplier<Status> statuses,

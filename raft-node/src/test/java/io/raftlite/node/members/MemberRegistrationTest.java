@@ -60,7 +60,6 @@ class MemberRegistrationTest {
             paths.clear();
             LocalMember node = new LocalMember(
                     "D",
-                    "1.3",
                     URI.create("http://d"),
                     "own",
                     () -> status(NodeId.NONE),
@@ -125,14 +124,7 @@ class MemberRegistrationTest {
     private static void register(Status status, FakeNode contact) {
         try (PeerApiClient peers = new PeerApiClient(Security.NONE, Optional.empty(), Duration.ofMinutes(1))) {
             LocalMember node = new LocalMember(
-                    "D",
-                    "1.10",
-                    URI.create("http://d"),
-                    "own",
-                    () -> status,
-                    id -> Optional.empty(),
-                    peers,
-                    Runnable::run);
+                    "D", URI.create("http://d"), "own", () -> status, id -> Optional.empty(), peers, Runnable::run);
             new MemberRegistration(node, Optional.of(contact.url), List.of(), false).register();
         }
     }
