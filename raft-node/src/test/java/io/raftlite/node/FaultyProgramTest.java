@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.ApiRoute;
+import io.raftlite.typed.TypedMachine;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +73,38 @@ class FaultyProgramTest {
         assertThatThrownBy(() -> RaftNode.check(config().build(), new Shop(3, pieces -> 0)))
                 .hasMessageContaining("the migration to version 3 fails")
                 .hasRootCauseInstanceOf(ArithmeticException.class);
+    }
+
+    /** Its sets would no longer sort after a restore. */
+    private static final class Bids extends TypedMachine<Long, Long, List<Set<Long>>> {
+        private List<Set<Long>> bids = new ArrayList<>();
+
+        @Override
+        protected Long apply(Long price) {
+            bids.add(new TreeSet<>(Set.of(price)));
+            return price;
+        }
+
+        @Override
+        protected List<Set<Long>> state() {
+            return bids;
+        }
+
+        @Override
+        protected void restore(List<Set<Long>> state) {
+            bids = state;
+        }
+    }
+
+    @Test
+    void check_reports_a_state_that_would_get_no_snapshot() throws Exception {
+        Bids bids = new Bids();
+        try (RaftNode node = RaftNode.start(config().build(), bids)) {
+            node.submit(bids, 50L).get(1, MINUTES);
+        }
+
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Bids()))
+                .hasMessageContainingAll("state-unfaithful", "state[] would no longer sort");
     }
 
     private void order(Shop shop) throws Exception {

@@ -69,6 +69,21 @@ class GroupChecksTest {
     }
 
     @Test
+    void a_run_checks_the_data_of_one_group_and_those_that_stay_due_take_turns() {
+        List<String> checked = new ArrayList<>();
+        for (String name : List.of("first", "rested", "second")) {
+            checks.addDataCheck(new GroupLifecycle(), () -> !name.equals("rested"), () -> checked.add(name));
+        }
+
+        checks.checkData();
+        assertThat(checked).containsExactly("first");
+
+        checks.checkData();
+        checks.checkData();
+        assertThat(checked).containsExactly("first", "second", "first");
+    }
+
+    @Test
     void a_run_compares_some_of_the_stalled_groups_and_asks_a_silent_node_once() {
         add(100);
 
