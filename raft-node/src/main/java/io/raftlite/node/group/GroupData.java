@@ -51,9 +51,7 @@ record GroupData(
         if (config.inMemory()) {
             return new GroupData(
                     birth,
-                    Optional.empty(),
-                    machine,
-                    driven,
+                    Optional.empty(), /* given= */ machine, /* machine= */ driven,
                     database,
                     ProgramGuard.Start.unrecorded(program, isFromBackup(given) ? 0 : 1));
         }
@@ -79,7 +77,7 @@ record GroupData(
             }
         }
         return new GroupData(
-                directory.birth(), Optional.of(directory), machine, driven, database, start.storingIn(store));
+                directory.birth(), Optional.of(directory), /* given= */ machine, /* machine= */ driven, database, start.storingIn(store));
     }
 
     private static void requireFit(MachineUse use, DataDirectory directory) {
