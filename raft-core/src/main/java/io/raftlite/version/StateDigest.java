@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
@@ -14,10 +15,10 @@ import java.util.zip.CRC32C;
  * @param last the last command or rise that is part of the state
  * @param type the schema of the state; after a crash, the {@link ProgramRecord} may be of a later release
  * @param sum the size of the canonical bytes in the upper half, and their CRC in the lower one
- * @param unorderedSum also ignores the order of lists, which a program may take from a hash map. It comes last in the bytes, where release 1.7
- *     ignores it; empty after a run of that release
+ * @param unorderedSum also ignores the order of lists, which a program may take from a hash map. Empty after a run of release 1.7
+ * @param contentSum see {@link TypedProgram#contentSum}; empty for a state without arrays, and after a run of release 1.10 or earlier
  */
-public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unorderedSum) {
+public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unorderedSum, OptionalLong contentSum) {
     /** Writes the canonical bytes of the present state, and returns its unordered sum; on the applier's thread. */
     public interface Source {
         long writeTo(OutputStream out) throws IOException;
@@ -27,7 +28,28 @@ public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unor
         ChecksumStream out = new ChecksumStream();
         long unordered = state.writeTo(out);
         return new StateDigest(
-                last, type, (out.sizeBytes << Integer.SIZE) | out.crc.getValue(), OptionalLong.of(unordered));
+                last,
+                type,
+                (out.sizeBytes << Integer.SIZE) | out.crc.getValue(),
+                OptionalLong.of(unordered),
+                OptionalLong.empty());
+    }
+
+    /** Adds the {@link #contentSum}, which takes another pass through the state, if that has arrays. */
+    StateDigest withContentOf(TypedProgram state) throws IOException {
+        return hasArray(type)
+                ? new StateDigest(last, type, sum, unorderedSum, OptionalLong.of(state.contentSum()))
+                : this;
+    }
+
+    private static boolean hasArray(Schema type) {
+        return (type.kind() == Schema.Kind.LIST && type.name().endsWith("[]"))
+                || type.parts().stream().anyMatch(part -> hasArray(part.type()));
+    }
+
+    /** Returns whether the order in an array may be the only difference from an earlier digest. A program may fill one from a hash set. */
+    boolean mayHaveContentOf(StateDigest earlier) {
+        return contentSum.isPresent() && (earlier.contentSum.isEmpty() || contentSum.equals(earlier.contentSum));
     }
 
     /** Either sum suffices: an array that has become a list keeps only the first, and a list of a hash map's entries only the second. */
@@ -40,9 +62,11 @@ public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unor
         out.writeLong(last.term());
         type.writeTo(out);
         out.writeLong(sum);
-        if (unorderedSum.isPresent()) {
-            out.writeByte(1);
-            out.writeLong(unorderedSum.getAsLong());
+        for (OptionalLong later : List.of(unorderedSum, contentSum)) {
+            if (later.isPresent()) {
+                out.writeByte(1);
+                out.writeLong(later.getAsLong());
+            }
         }
     }
 
@@ -51,7 +75,12 @@ public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unor
                 new EntryId(in.readLong(), in.readLong()),
                 Schema.readFrom(in),
                 in.readLong(),
-                in.read() == 1 ? OptionalLong.of(in.readLong()) : OptionalLong.empty());
+                readIfPresent(in),
+                readIfPresent(in));
+    }
+
+    private static OptionalLong readIfPresent(DataInputStream in) throws IOException {
+        return in.read() == 1 ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
     private static final class ChecksumStream extends OutputStream {

@@ -1,5 +1,6 @@
 package io.raftlite.version;
 
+import java.io.IOException;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -16,6 +17,9 @@ public interface TypedProgram extends StateDigest.Source {
 
     /** Returns the {@link #stateFault} if it prevents a snapshot. */
     Optional<String> snapshotFault();
+
+    /** Returns a hash of the present state that ignores the order in its lists and arrays; on the applier's thread. */
+    long contentSum() throws IOException;
 
     /** Returns why the last {@link UnreadableResult} could not be encoded; on the applier's thread. */
     String resultFault();

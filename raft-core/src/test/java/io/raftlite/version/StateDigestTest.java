@@ -45,7 +45,8 @@ class StateDigestTest {
 
     private static StateDigest stored(long sum, OptionalLong unordered) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        new StateDigest(new EntryId(1, 1), Schema.NONE, sum, unordered).writeTo(new DataOutputStream(bytes));
+        new StateDigest(new EntryId(1, 1), Schema.NONE, sum, unordered, OptionalLong.empty())
+                .writeTo(new DataOutputStream(bytes));
         return StateDigest.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
     }
 }

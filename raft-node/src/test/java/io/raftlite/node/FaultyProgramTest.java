@@ -210,4 +210,40 @@ class FaultyProgramTest {
             }
         }
     }
+
+    /** Its state is a fixed array, and its results are the same. */
+    private static final class Ids extends TypedMachine<Long, Long, long[]> {
+        private final long[] ids;
+
+        Ids(long... ids) {
+            this.ids = ids.clone();
+        }
+
+        @Override
+        protected Long apply(Long command) {
+            return command;
+        }
+
+        @Override
+        protected long[] state() {
+            return ids;
+        }
+
+        @Override
+        protected void restore(long[] state) {
+            throw new AssertionError("there is no snapshot");
+        }
+    }
+
+    @Test
+    void another_order_in_an_array_halts_no_member_but_another_element_does() throws Exception {
+        Ids first = new Ids(1, 2);
+        try (RaftNode node = RaftNode.start(config().build(), first)) {
+            node.submit(first, 7L).join();
+        }
+
+        RaftNode.check(config().build(), new Ids(2, 1));
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Ids(1, 3)))
+                .hasMessageContaining("gives another state");
+    }
 }
