@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +74,8 @@ class DataCheckHaltTest {
         Map<String, URI> members = members();
         try (RaftNode a = RaftNode.start(config(members, "A", directory).build(), new Appending(1L, 2L));
                 RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Appending(1L, 2L))) {
-            CompletableFuture.allOf(a.ready(), b.ready()).get(1, TimeUnit.MINUTES);
+            a.submit(new Appending(), 0L).get(1, TimeUnit.MINUTES);
+            b.read(() -> true).get(1, TimeUnit.MINUTES);
             try (RaftNode c = RaftNode.start(config(members, "C", directory).build(), new Appending(1L, 3L))) {
                 assertThatThrownBy(() -> c.stopped().get(3, TimeUnit.MINUTES))
                         .hasMessageContaining("its data differs from that of most members");
@@ -102,7 +102,8 @@ class DataCheckHaltTest {
                 });
                 RaftNode b = RaftNode.start(
                         config(members, "B", directory).checkData(Duration.ZERO).build(), new Appending(1L, 2L))) {
-            CompletableFuture.allOf(a.ready(), b.ready()).get(1, TimeUnit.MINUTES);
+            a.submit(new Appending(), 0L).get(1, TimeUnit.MINUTES);
+            b.read(() -> true).get(1, TimeUnit.MINUTES);
             try (RaftNode c = RaftNode.start(
                     config(members, "C", directory)
                             .checkData(Duration.ofMillis(1))
@@ -110,8 +111,32 @@ class DataCheckHaltTest {
                     other)) {
                 assertThat(checks.await(1, TimeUnit.MINUTES)).isTrue();
                 assertThat(c.isStopping()).isFalse();
+                assertThat(codesOf(c)).isEqualTo(isOtherProgram ? List.of("data-unchecked") : List.of());
             }
         }
+    }
+
+    @Test
+    void members_without_a_majority_for_their_data_report_that_and_keep_running(@TempDir Path directory)
+            throws Exception {
+        Map<String, URI> members = members();
+        try (RaftNode a = RaftNode.start(
+                        config(members, "A", directory)
+                                .checkData(Duration.ofMillis(1))
+                                .build(),
+                        new Appending(1L));
+                RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Appending(2L))) {
+            b.submit(new Appending(), 0L).get(1, TimeUnit.MINUTES);
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> codesOf(a).contains("data-differs"));
+            assertThat(a.isStopping()).isFalse();
+        }
+    }
+
+    private static List<String> codesOf(RaftNode node) {
+        return node.served().report().statusWithNotes(true, false).conditions().stream()
+                .map(condition -> condition.code())
+                .toList();
     }
 
     private static Map<String, URI> members() {
@@ -132,6 +157,7 @@ class DataCheckHaltTest {
         try (RaftNode a = RaftNode.start(config(members, "A", directory).build(), new Counted(false));
                 RaftNode b = RaftNode.start(config(members, "B", directory).build(), new Counted(false));
                 RaftNode c = RaftNode.start(watched, new Counted(true))) {
+            a.submit(EmbeddedCluster.Numbers.bytes(1)).get(1, TimeUnit.MINUTES);
             assertThatThrownBy(() -> c.stopped().get(1, TimeUnit.MINUTES))
                     .isInstanceOf(ExecutionException.class)
                     .hasMessageContaining("its data differs from that of most members");

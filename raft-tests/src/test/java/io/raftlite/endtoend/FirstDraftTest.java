@@ -105,11 +105,10 @@ class FirstDraftTest {
         await().atMost(WAIT)
                 .untilAsserted(() -> assertThat(client.admin().examine().findings())
                         .filteredOn(finding -> !finding.isProblem())
-                        .anyMatch(note -> note.what().contains("bring back the state: state[] would no longer sort"))
-                        .anyMatch(note -> note.advice().contains("checkData")));
+                        .anyMatch(note -> note.what().contains("bring back the state: state[] would no longer sort")));
         assertThat(get("/api/v1/status?notes=true"))
-                .contains("state-unfaithful", "data-unchecked")
-                .doesNotContain("secret");
+                .contains("state-unfaithful")
+                .doesNotContain("secret", "data-unchecked");
         assertThat(get("/api/v1/status") + get("/metrics")).doesNotContain("state-unfaithful", "data-unchecked");
     }
 

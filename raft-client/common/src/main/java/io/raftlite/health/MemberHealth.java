@@ -58,6 +58,7 @@ public enum MemberHealth {
                     SNAPSHOT_DAMAGED,
                     SNAPSHOT_FAILING,
                     REPLAY_DIFFERS,
+                    DATA_DIFFERS,
                     DATA_CHECK_FAILING,
                     BACKUP_FAILING,
                     TASK_FAILING,

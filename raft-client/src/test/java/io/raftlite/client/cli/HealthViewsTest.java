@@ -58,6 +58,7 @@ class HealthViewsTest {
                     SNAPSHOT_DAMAGED,
                     SNAPSHOT_FAILING,
                     REPLAY_DIFFERS,
+                    DATA_DIFFERS,
                     DATA_CHECK_FAILING,
                     BACKUP_FAILING,
                     TASK_FAILING,

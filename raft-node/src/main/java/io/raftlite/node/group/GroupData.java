@@ -51,7 +51,9 @@ record GroupData(
         if (config.inMemory()) {
             return new GroupData(
                     birth,
-                    Optional.empty(), /* given= */ machine, /* machine= */ driven,
+                    Optional.empty(),
+                    /* given= */ machine,
+                    /* machine= */ driven,
                     database,
                     ProgramGuard.Start.unrecorded(program, isFromBackup(given) ? 0 : 1));
         }
@@ -77,7 +79,12 @@ record GroupData(
             }
         }
         return new GroupData(
-                directory.birth(), Optional.of(directory), /* given= */ machine, /* machine= */ driven, database, start.storingIn(store));
+                directory.birth(),
+                Optional.of(directory),
+                /* given= */ machine,
+                /* machine= */ driven,
+                database,
+                start.storingIn(store));
     }
 
     private static void requireFit(MachineUse use, DataDirectory directory) {

@@ -121,7 +121,10 @@ final class GroupTasks {
         if (!interval.isZero()) {
             ConsistencyMonitor monitor = new ConsistencyMonitor(
                     member, interval, group.report()::digestVersion, group::digest, this::haltForWrongData);
-            host.groupChecks().addDataCheck(lifecycle, () -> monitor.isDue() && isReady(), monitor::check);
+            group.conditions().follow(monitor);
+            // A machine may have no state before its first command.
+            host.groupChecks()
+                    .addDataCheck(lifecycle, () -> monitor.isDue() && isReady() && group.hasState(), monitor::check);
         }
     }
 

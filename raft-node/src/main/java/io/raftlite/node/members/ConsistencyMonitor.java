@@ -1,6 +1,7 @@
 package io.raftlite.node.members;
 
 import io.raftlite.Member;
+import io.raftlite.RaftException;
 import io.raftlite.Status;
 import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.DigestResponse;
@@ -47,6 +48,17 @@ public final class ConsistencyMonitor {
 
     /** @param hashes those that members have reported, this member's first */
     private record Result(long index, List<String> hashes, int members) {
+        boolean isUnanimous() {
+            return hashes.stream().distinct().count() == 1;
+        }
+
+        boolean isConfirmed() {
+            return isUnanimous()
+                    || DigestComparison.majority(hashes, members)
+                            .filter(hashes.get(0)::equals)
+                            .isPresent();
+        }
+
         boolean isOutvoted() {
             return DigestComparison.majority(hashes, members)
                     .filter(most -> !most.equals(hashes.get(0)))
@@ -64,6 +76,8 @@ public final class ConsistencyMonitor {
     private long comparedNanos = dueNanos;
     private long tookNanos;
     private boolean led;
+    private volatile Optional<String> difference = Optional.empty();
+    private volatile boolean runsOtherProgram;
 
     /**
      * @param version returns what names this member's program in a {@link DigestResponse}
@@ -91,6 +105,16 @@ public final class ConsistencyMonitor {
         return System.nanoTime() - dueNanos >= 0;
     }
 
+    /** Returns how this member's data has differed at the last comparison, if no majority could say who is wrong. Thread-safe. */
+    public Optional<String> difference() {
+        return difference;
+    }
+
+    /** Returns whether all members that have responded to the last check run another program. Thread-safe. */
+    public boolean runsOtherProgram() {
+        return runsOtherProgram;
+    }
+
     /** Compares the data; blocks. */
     public void check() {
         long now = System.nanoTime();
@@ -98,7 +122,9 @@ public final class ConsistencyMonitor {
         try {
             isCompared = compare();
         } catch (Exception | OutOfMemoryError failure) {
-            logger.warn("{} [MEMBER] could not compare its data with that of the others", name, failure);
+            if (!(failure.getCause() instanceof RaftException.NodeStopped)) {
+                logger.warn("{} [MEMBER] could not compare its data with that of the others", name, failure);
+            }
         }
         comparedNanos = System.nanoTime();
         tookNanos = comparedNanos - now;
@@ -114,19 +140,23 @@ public final class ConsistencyMonitor {
             return false;
         }
         Result found = first.get();
-        if (found.hashes.stream().distinct().count() == 1) {
+        if (found.isUnanimous()) {
             logger.info("{} [MEMBER] {} members have the same data index={}", name, found.hashes.size(), found.index);
-            return true;
+        } else {
+            logger.warn(
+                    "{} [MEMBER] the members have different data index={}; compare them: raft-client check data",
+                    name,
+                    found.index);
         }
-        logger.warn(
-                "{} [MEMBER] the members have different data index={}; compare them: raft-client check data",
-                name,
-                found.index);
-        if (!found.isOutvoted()) {
+        if (found.isConfirmed()) {
+            difference = Optional.empty();
             return true;
         }
         // A correct program may fill a list of its state from a hash map, whose order differs between members.
         Optional<Result> second = collect(peers, /* isUnordered= */ true);
+        second.ifPresent(result -> difference = result.isConfirmed()
+                ? Optional.empty()
+                : Optional.of("no majority has its data at index " + result.index));
         if (second.filter(Result::isOutvoted).isPresent()) {
             halt.accept("its data differs from that of most members since index " + found.index
                     + " at the latest; save its directory, because the others may be the wrong ones; unless its group was created at run time, move its directory aside, and start it again; then run: "
@@ -139,10 +169,20 @@ public final class ConsistencyMonitor {
     /** Returns the other members that respond, and run the same program. Index 0 costs no hashing once a command was applied. */
     private List<Member> comparablePeers() {
         Status status = node.status();
-        return status.configuration().members().stream()
-                .filter(member -> !member.id().equals(status.self()))
-                .filter(member -> fetch(member, "0", VERSION_TIMEOUT).isPresent())
-                .toList();
+        List<Member> comparable = new ArrayList<>();
+        boolean hasResponse = false;
+        for (Member member : status.configuration().members()) {
+            Optional<DigestResponse> response =
+                    member.id().equals(status.self()) ? Optional.empty() : fetch(member, "0", VERSION_TIMEOUT);
+            hasResponse |= response.isPresent();
+            response.filter(this::isOfSameProgram).ifPresent(any -> comparable.add(member));
+        }
+        runsOtherProgram = hasResponse && comparable.isEmpty();
+        return comparable;
+    }
+
+    private boolean isOfSameProgram(DigestResponse response) {
+        return response.version().equals(version.get());
     }
 
     /** Collects hashes by the rules of {@link DigestComparison}; empty without this member's and another one. */
@@ -159,7 +199,10 @@ public final class ConsistencyMonitor {
             peers.stream()
                     .filter(member -> status.configuration().contains(member.id()))
                     .forEach(member -> requests.add(CompletableFuture.supplyAsync(
-                            () -> fetch(member, query, TIMEOUT).orElse(DigestResponse.NONE), node.background())));
+                            () -> fetch(member, query, TIMEOUT)
+                                    .filter(this::isOfSameProgram)
+                                    .orElse(DigestResponse.NONE),
+                            node.background())));
             List<DigestResponse> responses =
                     requests.stream().map(CompletableFuture::join).toList();
             ahead = DigestComparison.nextAhead(ahead, index, responses);
@@ -175,12 +218,12 @@ public final class ConsistencyMonitor {
         return Optional.empty();
     }
 
-    /** Returns a member's response; empty if it has none, or runs another program. */
+    /** Returns a member's response, if it has one. */
     private Optional<DigestResponse> fetch(Member member, String query, Duration timeout) {
         try {
             DigestResponse response = RecordJson.read(
                     DigestResponse.class, node.peers().get(member.address() + DigestComparison.PATH + query, timeout));
-            return Optional.of(response).filter(any -> response.version().equals(version.get()));
+            return Optional.of(response);
         } catch (Exception failure) {
             logger.debug("{} [MEMBER] {} does not report its data", name, member.id(), failure);
             return Optional.empty();
