@@ -123,7 +123,7 @@ public interface DurableStateMachine extends StateMachine {
         }
     }
 
-    /** Captures the state after the last commit, without the records. Called only if {@link #copyTo} returns false. */
+    /** Captures the state after the last commit, without the records. Called if {@link #copyTo} returns false, and once on trial at the start. */
     @Override
     default Snapshot snapshot() {
         throw new UnsupportedOperationException(getClass().getName() + " implements neither copyTo nor snapshot");

@@ -40,6 +40,9 @@ public class DurableSum implements DurableStateMachine {
     private Path file;
     private long value;
 
+    /** The first snapshot after the start is only a trial. */
+    private boolean awaitsTrial;
+
     public DurableSum(boolean hasFiles) {
         this.hasFiles = hasFiles;
     }
@@ -48,6 +51,7 @@ public class DurableSum implements DurableStateMachine {
     public void open(Path directory) throws IOException {
         file = directory.resolve("sum");
         value = 0;
+        awaitsTrial = true;
         records.clear();
         if (Files.exists(file)) {
             try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
@@ -137,8 +141,8 @@ public class DurableSum implements DurableStateMachine {
     @Override
     public Snapshot snapshot() {
         byte[] now = Sum.number(value).array();
-        // The trial at a start copies nothing that was applied since.
-        copies.addAndGet(applied.get() > 0 ? 1 : 0);
+        copies.addAndGet(awaitsTrial ? 0 : 1);
+        awaitsTrial = false;
         open.incrementAndGet();
         return new Snapshot() {
             @Override

@@ -49,7 +49,7 @@ final class DriverScenario implements Scheduler {
 
     void run() {
         List.of("A", "B", "C").forEach(this::startCorrect);
-        pass(3);
+        pass(6);
         ReplicaDriver leader = members.get(members.get("A").status().leader().toString());
         for (int round = 0; round < 3; round++) {
             step("a command before", () -> leader.submit(Counter.bytes(1)));
@@ -61,7 +61,7 @@ final class DriverScenario implements Scheduler {
         fault.arm();
         ReplicaDriver member = members.get("D");
         member.onLeaderChange(now -> fault.at("ReplicaDriver.onLeaderChange"));
-        pass(3);
+        pass(6);
         step("a read at the follower", () -> member.read(Counter.bytes(0)));
         step("the transfer", () -> leader.transferLeadership(NodeId.of("D")));
         for (int round = 0; round < 3; round++) {

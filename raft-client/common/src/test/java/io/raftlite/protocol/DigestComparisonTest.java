@@ -14,8 +14,8 @@ class DigestComparisonTest {
     private static final int WAIT_MILLIS = 5_000;
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 10, 1_000, 100_000})
-    void the_second_attempt_asks_for_an_index_that_comes_after_the_request_but_soon(int commandsPerSecond) {
+    @ValueSource(longs = {3, 10, 1_000, 100_000})
+    void the_second_attempt_asks_for_an_index_that_comes_after_the_request_but_soon(long commandsPerSecond) {
         long passed = commandsPerSecond * ROUND_TRIP_MILLIS / 1_000;
         DigestResponse late = new DigestResponse(50, Optional.empty(), 50 + passed, "");
 
