@@ -42,7 +42,9 @@ public final class AtomicFile {
             }
         }
         Path directory = Objects.requireNonNull(target.getParent());
-        writeAndRename(Files.createTempFile(directory, target.getFileName() + ".", ".part"), target, writer, replaces);
+        try (TemporaryFile part = TemporaryFile.in(directory, target.getFileName() + ".", ".part")) {
+            writeAndRename(part.path(), target, writer, replaces);
+        }
     }
 
     /** Creates or replaces a file with a text, by way of a temporary file in the same directory, which need not exist. */

@@ -10,13 +10,13 @@ import io.raftlite.client.admin.RestorePlan.Problem;
 import io.raftlite.client.admin.RestorePlan.Reason;
 import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
+import io.raftlite.common.TemporaryFile;
 import io.raftlite.placement.Overview;
 import io.raftlite.placement.Planner;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.OverviewResponse;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
@@ -242,12 +242,9 @@ public final class GroupsRestore {
 
     /** Returns whether a store has exactly the keys and values of a backup, as after an earlier attempt. */
     private static boolean hasKeysOf(AdminRequests group, Path backup) throws IOException {
-        Path current = Files.createTempFile("raft-client", ".backup");
-        try {
-            new BackupClient(group, ProgressListener.NONE).toFile(current, StandardCopyOption.REPLACE_EXISTING);
-            return BackupFile.hashOfKeys(current).equals(BackupFile.hashOfKeys(backup));
-        } finally {
-            Files.deleteIfExists(current);
+        try (TemporaryFile current = TemporaryFile.create(".backup")) {
+            new BackupClient(group, ProgressListener.NONE).toFile(current.path(), StandardCopyOption.REPLACE_EXISTING);
+            return BackupFile.hashOfKeys(current.path()).equals(BackupFile.hashOfKeys(backup));
         }
     }
 }

@@ -4,7 +4,9 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.admin.BadPathException;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Passwords;
 import io.raftlite.common.Platform;
+import io.raftlite.common.TemporaryFile;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -33,6 +35,7 @@ public final class ClientProgram {
     public static void main(String[] arguments) {
         // Other programs read the output, so it does not depend on the locale.
         Locale.setDefault(Locale.ROOT);
+        Runtime.getRuntime().addShutdownHook(new Thread(TemporaryFile::deleteAll));
         StandardOutput output = new StandardOutput(new FileOutputStream(FileDescriptor.out), Path.of("/dev/stdout"));
         boolean isInteractive = isInteractive();
         // Values are printed as they are stored, whatever the locale. But a console of Windows shows only its code
@@ -171,7 +174,7 @@ public final class ClientProgram {
     }
 
     static void printError(PrintWriter err, String error, String hint) {
-        err.println("error: " + DisplayText.line(error));
+        err.println("error: " + DisplayText.line(Passwords.hide(error)));
         if (!hint.isEmpty()) {
             err.println("hint: " + DisplayText.line(hint));
         }

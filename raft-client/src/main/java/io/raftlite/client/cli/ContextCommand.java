@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.common.Passwords;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,8 @@ final class ContextCommand extends Subcommand {
         try {
             Map<String, String> variables = contexts().read(name);
             String group = variables.getOrDefault(Contexts.GROUP, "");
-            return variables.get(Contexts.ENDPOINTS) + (group.isEmpty() ? "" : " --group " + group);
+            return Passwords.hide(variables.getOrDefault(Contexts.ENDPOINTS, ""))
+                    + (group.isEmpty() ? "" : " --group " + group);
         } catch (UsageException invalid) {
             return "cannot be used: " + invalid.getMessage();
         }
@@ -81,7 +83,8 @@ final class ContextCommand extends Subcommand {
         for (String variable : List.of(Contexts.ENDPOINTS, Contexts.GROUP)) {
             String wins = root().terminal().environment().getOrDefault(variable, "");
             if (!wins.isEmpty()) {
-                print("but " + variable + " is set, and wins: " + wins + "; to use a context: unset " + variable);
+                print("but " + variable + " is set, and wins: " + Passwords.hide(wins) + "; to use a context: unset "
+                        + variable);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.common.AtomicFile;
 import io.raftlite.common.Platform;
 import io.raftlite.tls.SettingsFile;
 import io.raftlite.tls.TextFiles;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -103,11 +105,13 @@ final class Contexts {
 
     void save(String name, Map<String, String> variables) throws IOException {
         Files.createDirectories(directory);
-        Files.write(
-                file(name),
-                variables.entrySet().stream()
-                        .map(variable -> SettingsFile.PLAIN.line(variable.getKey(), variable.getValue()))
-                        .toList());
+        // Only its owner may read the new file, because an address may have the password of a proxy.
+        Path file = file(name);
+        String text = variables.entrySet().stream()
+                .map(variable ->
+                        SettingsFile.PLAIN.line(variable.getKey(), variable.getValue()) + System.lineSeparator())
+                .collect(Collectors.joining());
+        AtomicFile.replace(file, Files.createTempFile(directory, ".", ".part"), text);
     }
 
     void use(String name) throws IOException {

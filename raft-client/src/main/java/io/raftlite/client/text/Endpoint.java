@@ -2,6 +2,7 @@ package io.raftlite.client.text;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.raftlite.common.Passwords;
 import io.raftlite.protocol.GroupPath;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -66,8 +67,7 @@ public record Endpoint(URI url, String authorization) {
             String token = tokens.nextToken();
             String address = token.contains("://") ? token : scheme + token;
             if (parse(address).isEmpty()) {
-                throw new IllegalArgumentException(
-                        "the endpoint '" + token.replaceFirst("[^/]*@", "") + "' is not an address");
+                throw new IllegalArgumentException("the endpoint '" + Passwords.hide(token) + "' is not an address");
             }
             addresses.add(URI.create(address.replaceFirst("/+$", "")));
         }

@@ -12,6 +12,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,6 +109,23 @@ class ContextCommandTest {
 
         assertThat(said).contains(expected);
         assertThat(paths()).isEqualTo(expected.contains(" ") ? List.of() : List.of("/groups/" + expected + "/submit"));
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void the_password_of_a_proxy_is_not_printed_and_only_its_owner_can_read_it() throws IOException {
+        String address = live.url().toString().replace("://", "://me:hunter2@");
+
+        String printed = run(Map.of(), "context", "save", "live", "-e", address)
+                + run(Map.of("RAFT_ENDPOINTS", address), "context")
+                + run(Map.of(), "status", address);
+
+        assertThat(printed).contains(live.url().toString()).doesNotContain("hunter2");
+        try (Stream<Path> files = Files.walk(home)) {
+            Path saved = files.filter(file -> file.endsWith("live")).findFirst().orElseThrow();
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(saved)))
+                    .isEqualTo("rw-------");
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.raftlite.node.cli;
 
 import io.raftlite.cli.HelpPage;
+import io.raftlite.common.Passwords;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.config.Setting;
 import io.raftlite.node.engine.InliningLimits;
@@ -78,7 +79,7 @@ public final class NodeProgram {
             }
             return parsed.hasSubcommand() ? run(parsed.subcommand(), out, err) : NodeCommand.run(parsed, out, err);
         } catch (CommandLine.ParameterException | IllegalArgumentException usage) {
-            err.println("raft-node: " + message(usage));
+            err.println("raft-node: " + Passwords.hide(message(usage)));
             err.println("See raft-node --help.");
             return CommandLine.ExitCode.USAGE;
         } catch (NodeException message) {

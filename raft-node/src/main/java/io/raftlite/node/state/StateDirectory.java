@@ -3,6 +3,7 @@ package io.raftlite.node.state;
 import io.raftlite.common.DirectMemory;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.FileTree;
+import io.raftlite.node.storage.OwnerOnlyFiles;
 import io.raftlite.replica.DatabaseStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,7 +62,8 @@ public final class StateDirectory implements DatabaseStore {
 
     /** Creates the directory, or finishes what a crash has interrupted. */
     void recover() throws IOException {
-        Files.createDirectories(root);
+        // The data directory may be a volume that all users can enter, and a database chooses the modes of its files.
+        OwnerOnlyFiles.createDirectory(root);
         for (Path temporary : list(TEMPORARY)) {
             FileTree.delete(temporary);
         }
