@@ -100,7 +100,7 @@ class TokenReloadTest {
             write(line(KEPT));
             awaitLine("reads 1 tokens");
             write(line(KEPT), "web raed");
-            awaitLine("keeps the old tokens");
+            awaitLine("takes no new tokens");
             node.store("new");
 
             for (String group : List.of("idle", "other", "new")) {

@@ -319,4 +319,36 @@ class TokenFileTest {
 
         assertThat(tokens.isProof(proof)).isFalse();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"KEPT\noops", "KEPT oops", "KEPT\nKEPT", "KEPT\n#GONE\noops"})
+    void an_invalid_file_revokes_what_it_lacks_once_it_has_stayed_the_same(String edit) throws IOException {
+        TokenFile tokens = open(line(TOKEN) + "\n" + line(OTHER));
+        Files.writeString(file, edit.replace("KEPT", line(TOKEN)).replace("GONE", line(OTHER)));
+        tokens.refresh();
+
+        pass(Duration.ofMillis(4_900));
+        assertThat(find(tokens, OTHER)).isPresent();
+        pass(Duration.ofMillis(500));
+        assertThat(find(tokens, OTHER)).isEmpty();
+        assertThat(find(tokens, TOKEN)).contains(CI);
+
+        Files.writeString(file, line(TOKEN) + "\n" + line(OTHER));
+        pass(Duration.ofSeconds(1));
+        assertThat(find(tokens, OTHER)).isPresent();
+    }
+
+    @Test
+    void an_empty_or_missing_file_revokes_nothing() throws IOException {
+        TokenFile tokens = open(line(TOKEN));
+        Files.writeString(file, " \n");
+        tokens.refresh();
+        pass(Duration.ofMinutes(1));
+        assertThat(find(tokens, TOKEN)).isPresent();
+
+        Files.delete(file);
+        tokens.refresh();
+        pass(Duration.ofMinutes(1));
+        assertThat(find(tokens, TOKEN)).isPresent();
+    }
 }
