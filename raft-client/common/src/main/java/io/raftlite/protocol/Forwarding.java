@@ -20,5 +20,8 @@ public final class Forwarding {
      */
     public static final String RECOVERED_HEADER = "Raft-Recovered-From";
 
+    /** Marks a client's probe of an address. That has no token, so a node that needs one names its disks in the refusal. */
+    public static final String PROBE_HEADER = "Raft-Probe";
+
     private Forwarding() {}
 }

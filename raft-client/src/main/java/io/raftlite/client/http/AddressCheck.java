@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import okhttp3.Response;
 
 /**
@@ -20,7 +21,7 @@ import okhttp3.Response;
  *
  * <p>The address is asked for the disks of a group. Usually the client knows one of them, and that is all. Otherwise the endpoints decide:
  * they say which disks they find at that address, or if they cannot forward the question, which ones they have themselves. A process
- * belongs to one cluster, so one group decides for all groups of the port.
+ * belongs to one cluster, so if they cannot say, a group with known disks at that port vouches for the others.
  *
  * <p>A node without a log may be of any cluster, so it does not pass. It would hold a command until it has a leader, and then execute it.
  */
@@ -95,9 +96,14 @@ final class AddressCheck {
     private final KnownDisks known;
     private final URI node;
     private final List<URI> endpoints;
+    private final List<String> used;
 
-    /** @param endpoints the given endpoints that work, the best first */
-    AddressCheck(HttpCaller caller, KnownDisks known, URI node, List<URI> endpoints) {
+    /**
+     * @param endpoints the given endpoints that work, the best first
+     * @param used the groups that this port has served last
+     */
+    AddressCheck(HttpCaller caller, KnownDisks known, URI node, List<URI> endpoints, List<String> used) {
+        this.used = used;
         this.caller = caller;
         this.known = known;
         this.node = node;
@@ -107,11 +113,10 @@ final class AddressCheck {
     /** Blocks, and throws a {@link Rejection}, or why the address does not respond. */
     void run() throws IOException {
         String wanted = Endpoint.groupPath(node);
-        Verdict verdict = judge(wanted);
-        List<String> others = verdict.decides() ? List.of() : otherGroups(wanted);
-        for (int i = 0; i < others.size() && !verdict.decides(); i++) {
-            Verdict next = judge(others.get(i));
-            verdict = next == Verdict.UNDECIDED ? verdict : next;
+        Identity found = identify(wanted);
+        Verdict verdict = judge(wanted, found);
+        if (!verdict.decides()) {
+            verdict = judgeByOtherGroups(wanted, found, verdict);
         }
         if (verdict == Verdict.OTHER_CLUSTER) {
             throw new Rejection("here, this address leads to another cluster than the endpoints do", verdict);
@@ -124,8 +129,30 @@ final class AddressCheck {
         }
     }
 
-    private Verdict judge(String group) throws IOException {
-        Identity found = caller.probe(node, group + ApiRoute.CLUSTER.path(), Identity::of);
+    private Verdict judgeByOtherGroups(String wanted, Identity first, Verdict undecided) throws IOException {
+        List<String> others = otherGroups(wanted);
+        Identity found = first;
+        if (!first.disks.isEmpty() && !others.isEmpty()) {
+            // The client will trust these disks, and older connections may lead to another process than new ones.
+            caller.connections().dropIdleConnections(node);
+            found = identify(wanted);
+        }
+        Verdict verdict = undecided;
+        for (int i = 0; i < others.size() && !verdict.decides(); i++) {
+            Verdict next = judge(others.get(i), identify(others.get(i)));
+            verdict = next == Verdict.UNDECIDED ? verdict : next;
+        }
+        if (verdict == Verdict.SAME_CLUSTER) {
+            known.note(wanted, found.disks);
+        }
+        return verdict;
+    }
+
+    private Identity identify(String group) throws IOException {
+        return caller.probe(node, group + ApiRoute.CLUSTER.path(), Identity::of);
+    }
+
+    private Verdict judge(String group, Identity found) {
         if (known.includesAny(group, found.disks)) {
             return Verdict.SAME_CLUSTER;
         }
@@ -173,16 +200,35 @@ final class AddressCheck {
 
     /** Returns some groups that run at the address. Those with known disks come first, because they need no endpoint. */
     private List<String> otherGroups(String tried) throws IOException {
-        NodeResponse list = caller.probe(
-                node,
-                ApiRoute.GROUPS_OF_NODE.path(),
-                response -> NodeResponse.ofGroups(node, new String(HttpCaller.body(response), StandardCharsets.UTF_8)));
+        return Stream.concat(used.stream(), listedGroups().stream())
+                .filter(group -> !group.equals(tried))
+                .distinct()
+                .sorted(Comparator.comparing(group -> known.of(group).isEmpty()))
+                .limit(MAX_OTHER_GROUPS)
+                .toList();
+    }
+
+    /** A node with tokens lists its groups only through an endpoint, because the probe has no token. */
+    private List<String> listedGroups() throws IOException {
+        List<String> listed = caller.probe(node, ApiRoute.GROUPS_OF_NODE.path(), this::groupsIn);
+        for (int i = 0; i < endpoints.size() && listed.isEmpty(); i++) {
+            try {
+                listed = caller.probe(
+                        endpoints.get(i),
+                        MemberRoutes.forwardPrefix(node) + ApiRoute.GROUPS_OF_NODE.path(),
+                        this::groupsIn);
+            } catch (IOException unreachable) {
+                // The next endpoint may respond.
+            }
+        }
+        return listed;
+    }
+
+    private List<String> groupsIn(Response response) throws IOException {
+        NodeResponse list = NodeResponse.ofGroups(node, new String(HttpCaller.body(response), StandardCharsets.UTF_8));
         return Json.objects(list.json(), "groups").stream()
                 .filter(group -> !Json.isTrue(group, "orphan") && GroupPath.isName(Json.string(group, "name")))
                 .map(group -> GroupPath.prefix(Json.string(group, "name")))
-                .filter(group -> !group.equals(tried))
-                .sorted(Comparator.comparing(group -> known.of(group).isEmpty()))
-                .limit(MAX_OTHER_GROUPS)
                 .toList();
     }
 }

@@ -9,6 +9,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.protocol.ApiRoute;
+import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -101,5 +102,23 @@ class LeaderRequestTest {
         request(leader, DAY).onIncarnation("a b");
 
         assertThat(leader.incarnation().disks()).isEqualTo("a b");
+    }
+
+    /** A wiped node refuses reads in a batch like this, and only the other members can serve them. */
+    @Test
+    void a_node_that_does_not_lead_and_names_no_leader_is_asked_for_the_members() {
+        node.on(KEYS, FakeNode.problem(503, "not-leader", "not-applied", true));
+        CompletableFuture<URI> asked = new CompletableFuture<>();
+
+        var unused = new LeaderRequest(
+                        leader,
+                        leader.order(),
+                        ClientRequest.get(ApiRoute.KEYS),
+                        Deadline.in(DAY),
+                        DAY,
+                        asked::complete)
+                .begin();
+
+        assertThat(asked).succeedsWithin(WAIT).isEqualTo(node.url());
     }
 }

@@ -313,4 +313,34 @@ class LearnedAddressesTest {
 
         assertThat(ask(member, "/groups/users")).isEqualTo(200);
     }
+
+    @Test
+    void the_first_request_to_a_further_group_does_not_reach_a_cluster_that_has_taken_the_address() {
+        runs(endpoint, ORDERS, STAGING);
+        ask(endpoint, ORDERS);
+        runs(member, ORDERS, STAGING);
+        askMemberItself(ORDERS);
+
+        memberLists("orders");
+        runs(member, ORDERS, PRODUCTION);
+        runs(member, "/groups/users", "p4");
+
+        assertRefused("/groups/users", "leads to another cluster");
+    }
+
+    @Test
+    void a_group_that_was_created_again_is_reached_while_the_endpoint_is_down() {
+        for (String group : List.of(ORDERS, "/groups/users")) {
+            runs(endpoint, group, group + "-disk");
+            ask(endpoint, group);
+            runs(member, group, group + "-disk");
+            askMemberItself(group);
+        }
+        endpoint.close();
+        member.on("/groups", problem(401, "unauthorized", "not-applied", false));
+        runs(member, ORDERS, "n1");
+
+        assertThat(ask(member, ORDERS)).isEqualTo(200);
+        assertThat(routes.disksFor(URI.create(member.url() + ORDERS))).isEqualTo("n1");
+    }
 }

@@ -62,11 +62,12 @@ class ClientFaultsTest {
         runner().requirePasses(plan, ClientSituation.SECOND_CLUSTER_PROBED.name());
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"1,SECOND_CLUSTER_LATER,HANG,leader", "1,SECOND_CLUSTER_BETWEEN_GROUPS,HANG,leader"})
     @Tag("long")
     @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
-    void another_cluster_that_takes_over_the_addresses_of_the_members_executes_nothing() {
-        runner().requirePasses("1,SECOND_CLUSTER_LATER,HANG,leader", ClientSituation.SECOND_CLUSTER_REFUSED.name());
+    void another_cluster_that_takes_over_the_addresses_of_the_members_executes_nothing(String plan) {
+        runner().requirePasses(plan, ClientSituation.SECOND_CLUSTER_REFUSED.name());
     }
 
     @Test

@@ -33,6 +33,10 @@ public record ClientPlan(
         boolean floods,
         boolean hasSteadyClocks) {
 
+    public ClientPlan {
+        hasGroups |= access == Access.SECOND_CLUSTER_BETWEEN_GROUPS;
+    }
+
     /** How clients reach the nodes. */
     enum Access {
         ALL_ENDPOINTS,
@@ -51,7 +55,9 @@ public record ClientPlan(
         /** Like {@link #SECOND_CLUSTER}, but the endpoint is a tunnel: a balancer with only one node. */
         SECOND_CLUSTER_TUNNEL,
         /** Like {@link #BALANCER} at first. From some moment on, new connections to the members reach a {@link SecondCluster}. */
-        SECOND_CLUSTER_LATER;
+        SECOND_CLUSTER_LATER,
+        /** Like {@link #SECOND_CLUSTER_LATER}, with groups. The clients use the second store only after that moment. */
+        SECOND_CLUSTER_BETWEEN_GROUPS;
 
         private static List<Access> with(boolean hasSecondCluster) {
             return Stream.of(values())
@@ -60,7 +66,11 @@ public record ClientPlan(
         }
 
         boolean hasSecondCluster() {
-            return this == SECOND_CLUSTER || this == SECOND_CLUSTER_TUNNEL || this == SECOND_CLUSTER_LATER;
+            return this == SECOND_CLUSTER || this == SECOND_CLUSTER_TUNNEL || isTakenOverLater();
+        }
+
+        boolean isTakenOverLater() {
+            return this == SECOND_CLUSTER_LATER || this == SECOND_CLUSTER_BETWEEN_GROUPS;
         }
 
         boolean hasBalancer() {

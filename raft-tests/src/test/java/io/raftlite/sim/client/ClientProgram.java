@@ -108,7 +108,7 @@ final class ClientProgram {
     }
 
     StoreLedger anyStore() {
-        return isCounted ? run.stores().get(0) : random.oneOf(run.stores());
+        return isCounted || run.second().awaitsFirstUse() ? run.stores().get(0) : random.oneOf(run.stores());
     }
 
     /** Repeats a step on a thread of its own until the work ends, if the plan gives this program that activity. */

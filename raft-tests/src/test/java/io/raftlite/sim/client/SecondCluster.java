@@ -56,7 +56,7 @@ final class SecondCluster {
         }
         nodes.forEach(StoreHost::start);
         run.threads().await(() -> nodes.stream().anyMatch(StoreHost::leads), 30 * SECOND);
-        if (run.plan().access() == ClientPlan.Access.SECOND_CLUSTER_LATER) {
+        if (run.plan().access().isTakenOverLater()) {
             run.eventQueue().in(new Lots(run.plan().seed(), "names").between(8 * SECOND, 22 * SECOND), this::takeNames);
         } else {
             takeNames();
@@ -67,6 +67,11 @@ final class SecondCluster {
         run.note(() -> "the names of the members lead to the second cluster");
         hasNames = true;
         run.progress().disturb(0);
+    }
+
+    /** Returns whether the clients must still leave the second store unused. */
+    boolean awaitsFirstUse() {
+        return run.plan().access() == ClientPlan.Access.SECOND_CLUSTER_BETWEEN_GROUPS && !hasNames;
     }
 
     boolean has(SimMachine machine) {
