@@ -396,4 +396,9 @@ class ScheduledLoopTest {
                     .withMessageContaining("clock(System::nanoTime)");
         }
     }
+
+    @Test
+    void a_driver_hides_commands_by_default() throws IOException {
+        assertThat(leader().config().hidesCommands()).isTrue();
+    }
 }

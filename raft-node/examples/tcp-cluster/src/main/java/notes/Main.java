@@ -1,6 +1,5 @@
 package notes;
 
-import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.node.storage.DiskStorage;
@@ -29,7 +28,6 @@ public class Main {
         ScheduledExecutorService pool = Executors.newScheduledThreadPool(5);
         try (TcpSender sender = new TcpSender(NodeId.of(id), ADDRESSES)) {
             ReplicaDriver member = ReplicaDriver.builder(id, List.of("A", "B", "C"), notes)
-                    .bootstrap(Bootstrap.ALL)
                     .storage(DiskStorage.in(Path.of("data", id)))
                     .transport(sender, sender::openSnapshot)
                     .clock(System::nanoTime)

@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
@@ -90,7 +91,10 @@ public final class DriverProcess<M extends StateMachine> {
                 .transport(this::connect)
                 .clock(() -> originNanos + world.clock.nanoTime())
                 .wallClock(() -> world.clock.nanoTime() / 1_000_000)
-                .config(config -> config.snapshotBytes(SNAPSHOT_BYTES).logCacheBytes(LOG_CACHE_BYTES));
+                .bootstrap(Bootstrap.MAJORITY)
+                .config(config -> config.hidesCommands(false)
+                        .snapshotBytes(SNAPSHOT_BYTES)
+                        .logCacheBytes(LOG_CACHE_BYTES));
         return server.joins() ? builder.join() : builder;
     }
 

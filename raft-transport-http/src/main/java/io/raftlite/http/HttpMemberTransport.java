@@ -8,6 +8,7 @@ import io.raftlite.RaftConfig;
 import io.raftlite.Ready;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.DiskProbe;
+import io.raftlite.common.Loopback;
 import io.raftlite.driver.MemberTransport;
 import io.raftlite.driver.PeerRefusal;
 import io.raftlite.driver.ReplicaDriver;
@@ -68,13 +69,33 @@ public final class HttpMemberTransport implements MemberTransport {
      *
      * @param addresses {@code http://HOST:PORT} by id, for the member itself and the founders. A member that is added later has its
      *     address in the configuration
+     * @throws IllegalArgumentException if an address is beyond loopback; use {@link #on} with TLS, or {@link #insecure(Map)}
      */
     public static MemberTransport.Opener listening(Map<String, URI> addresses) {
         return on(HttpMemberTransport::listen, addresses, Security.NONE);
     }
 
-    /** Like {@link #listening}, on a server of the program, and with TLS or tokens. */
+    /** Like {@link #listening}, on a server of the program. Beyond loopback, {@code security} must require TLS. */
     public static MemberTransport.Opener on(Server server, Map<String, URI> addresses, Security security) {
+        if (security.encryption() != Security.Encryption.REQUIRED
+                && !addresses.values().stream()
+                        .allMatch(address ->
+                                Loopback.includes(Peering.at(address).address().getHost()))) {
+            throw new IllegalArgumentException(
+                    "the members are not confined to loopback, and without TLS anybody who reaches one could read"
+                            + " and change everything. Use HttpMemberTransport.on with a Security that requires TLS. On a network that only trusted"
+                            + " programs reach, and while a running cluster changes to TLS, use HttpMemberTransport.insecure with the same arguments");
+        }
+        return insecure(server, addresses, security);
+    }
+
+    /** Like {@link #listening}, also beyond loopback: anybody who reaches a member can then read and change everything. */
+    public static MemberTransport.Opener insecure(Map<String, URI> addresses) {
+        return insecure(HttpMemberTransport::listen, addresses, Security.NONE);
+    }
+
+    /** Like {@link #on}, also beyond loopback without TLS. */
+    public static MemberTransport.Opener insecure(Server server, Map<String, URI> addresses, Security security) {
         Map<NodeId, URI> byId = new TreeMap<>();
         addresses.forEach(
                 (id, address) -> byId.put(NodeId.of(id), Peering.at(address).address()));

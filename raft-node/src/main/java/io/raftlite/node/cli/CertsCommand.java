@@ -186,7 +186,8 @@ final class CertsCommand {
                     + (others.isEmpty() ? "" : " --hosts " + ShellWord.of(others))
                     + " --tls-cert " + ShellWord.of(directory.resolve(id + ".pem"))
                     + " --tls-key " + ShellWord.of(directory.resolve(id + ".key"))
-                    + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem")));
+                    + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem"))
+                    + (isLocal ? "" : " --tls-clients required --data ~/raft-data/" + id));
         });
         return commands;
     }

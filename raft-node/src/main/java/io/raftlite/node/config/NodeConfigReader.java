@@ -4,7 +4,6 @@ import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.common.Durations;
-import io.raftlite.common.Platform;
 import io.raftlite.http.Wire;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.TlsConfig;
@@ -113,7 +112,6 @@ public final class NodeConfigReader {
         tls().ifPresent(node::tls);
         if (settings.isSet(Setting.TOKENS)) {
             node.tokens(path(Setting.TOKENS));
-            warnIfOpen();
         }
         if (!settings.isDefault(Setting.HIDE_COMMANDS)) {
             node.hideCommands(settings.isOn(Setting.HIDE_COMMANDS));
@@ -124,7 +122,6 @@ public final class NodeConfigReader {
         node.name(name)
                 .zone(settings.get(Setting.ZONE))
                 .listen(settings.get(Setting.BIND), port)
-                .data(settings.isSet(Setting.DATA) ? path(Setting.DATA) : Path.of("data", Platform.fileName(name)))
                 .heartbeat(Durations.parse("--heartbeat", settings.get(Setting.HEARTBEAT)))
                 .electionTimeout(Durations.parse("--election-timeout", settings.get(Setting.ELECTION_TIMEOUT)))
                 .snapshotRate(bytes(Setting.SNAPSHOT_RATE))
@@ -132,8 +129,16 @@ public final class NodeConfigReader {
                 .wire(wire())
                 .hosts(hosts())
                 .drain(Durations.parse("--drain", settings.get(Setting.DRAIN)))
-                .bootstrap(bootstrap())
                 .firstIndex(firstIndex());
+        if (settings.isSet(Setting.DATA)) {
+            node.data(path(Setting.DATA));
+        }
+        if (settings.isSet(Setting.BOOTSTRAP)) {
+            node.bootstrap(bootstrap());
+        }
+        if (settings.isOn(Setting.INSECURE)) {
+            node.insecure();
+        }
         if (!settings.isDefault(Setting.CHECK_DATA)) {
             node.checkData(Durations.parse("--check-data", settings.get(Setting.CHECK_DATA)));
         }
@@ -158,16 +163,6 @@ public final class NodeConfigReader {
         }
     }
 
-    /** Warns about tokens without TLS: members identify themselves only by TLS, not by tokens. */
-    private void warnIfOpen() {
-        String bind = settings.get(Setting.BIND);
-        boolean isEncrypted = tls().filter(files -> !files.isTransition()).isPresent();
-        if (!isEncrypted && !bind.isEmpty() && !Addresses.isLoopback(bind)) {
-            warnings.add("--tokens does not protect this node without TLS: anybody who can reach " + bind
-                    + " can act as a member, without a token; use TLS, or a loopback interface in --bind");
-        }
-    }
-
     /** Returns how many of {@code members} may fail while a majority is left. */
     private static String failures(int members) {
         int count = (members - 1) / 2;
@@ -181,6 +176,7 @@ public final class NodeConfigReader {
                 .replace("drain", Setting.DRAIN.flag())
                 .replace("firstIndex", Setting.FIRST_INDEX.flag())
                 .replace("restore needs", Setting.RESTORE.flag() + " needs")
+                .replace("directory with data", "directory with " + Setting.DATA.flag())
                 .replace("tokens need", Setting.TOKENS.flag() + " needs");
     }
 
@@ -330,6 +326,10 @@ public final class NodeConfigReader {
             if (UNEXPANDED.matcher(text).find() && !Files.exists(path)) {
                 throw new IllegalArgumentException(setting.flag() + ": '" + text
                         + "' has a ~ or a variable, which only a shell expands; write the whole path");
+            }
+            if ((text.startsWith("\"") || text.startsWith("'")) && !Files.exists(path)) {
+                throw new IllegalArgumentException(setting.flag() + ": " + text
+                        + " has quotes, which only a shell removes; write the path without them");
             }
             return path;
         } catch (InvalidPathException wrong) {

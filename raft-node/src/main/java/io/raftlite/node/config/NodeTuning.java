@@ -12,7 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The settings that do not concern the node's identity. The methods of {@code NodeConfig.Builder} describe them. */
+/**
+ * The settings that do not concern the node's identity. The methods of {@code NodeConfig.Builder} describe them.
+ *
+ * @param isOpenByMistake whether the node would serve anybody beyond loopback, without having been told to
+ * @param createsData whether the node may create its data directory
+ */
 public record NodeTuning(
         long snapshotBytes,
         boolean allowsLongLog,
@@ -35,7 +40,9 @@ public record NodeTuning(
         Optional<Path> restore,
         boolean hidesCommands,
         boolean isStandby,
-        String zone) {
+        String zone,
+        boolean isOpenByMistake,
+        boolean createsData) {
     private static final Duration MAX_RETRY_TIMEOUT = Duration.ofDays(1);
 
     private static final Duration MAX_DRAIN = Duration.ofMinutes(10);

@@ -28,7 +28,7 @@ public enum Setting {
             "ADDRESS",
             "",
             "the interface to listen on [127.0.0.1 if every peer is on this machine, else 0.0.0.0]"),
-    DATA(Topic.NODE, "data", "DIR", "", "the data directory [./data/ID]"),
+    DATA(Topic.NODE, "data", "DIR", "", "the data directory [./data/ID, which a node beyond loopback does not create]"),
     IN_MEMORY(Topic.NODE, "in-memory", "", "false", "keep all data in memory: a node that stops loses it"),
     GROUPS(
             Topic.NODE,
@@ -41,8 +41,8 @@ public enum Setting {
             Topic.FIRST_START,
             "bootstrap",
             "WHO",
-            "majority",
-            "which founding nodes must be up and empty to start a new cluster: a majority, or all, which is safer"),
+            "",
+            "which founding nodes must be up and empty to start a new cluster: majority or all [all beyond loopback]"),
     FIRST_INDEX(
             Topic.FIRST_START,
             "first-index",
@@ -157,6 +157,12 @@ public enum Setting {
             "FILE",
             "",
             "the file of the tokens that clients need; 'raft-node token' prints its lines"),
+    INSECURE(
+            Topic.SECURITY,
+            "insecure",
+            "",
+            "false",
+            "run beyond loopback without TLS, or without tokens or client certificates: anybody who reaches the port can then read and change everything"),
     BACKUPS(Topic.BACKUPS, "backups", "DIR", "", "a directory in which this node makes backups by itself"),
     BACKUP_EVERY(Topic.BACKUPS, "backup-every", "DURATION", "1d", "how often it makes a backup"),
     BACKUP_KEEP(Topic.BACKUPS, "backup-keep", "N", "7", "how many backups it keeps"),
@@ -169,7 +175,11 @@ public enum Setting {
     LOG_LEVEL(Topic.LOG, "log-level", "LEVEL", "info", "error, warn, info, debug or trace"),
     LOG_FORMAT(Topic.LOG, "log-format", "FORMAT", "text", "text, or json for one object per line"),
     HIDE_COMMANDS(
-            Topic.LOG, "hide-commands", "", "false", "log the size of commands, not their text [true with --tokens]"),
+            Topic.LOG,
+            "hide-commands",
+            "",
+            "false",
+            "log the size of commands, not their text [true beyond loopback, or with --tokens]"),
     LOG_WRITES(Topic.LOG, "log-writes", "", "false", "log which client changes which keys, without the values");
 
     /** The largest edit distance that counts as a typo. A new setting must differ more from all others. */

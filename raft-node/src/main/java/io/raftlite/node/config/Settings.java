@@ -93,7 +93,7 @@ public final class Settings {
         return !value(setting).text.isEmpty();
     }
 
-    boolean isDefault(Setting setting) {
+    public boolean isDefault(Setting setting) {
         return value(setting).source.equals(DEFAULT);
     }
 

@@ -14,7 +14,7 @@ public final class ProgramCommands {
         return command("raft-node");
     }
 
-    static String client() {
+    public static String client() {
         return command("raft-client");
     }
 

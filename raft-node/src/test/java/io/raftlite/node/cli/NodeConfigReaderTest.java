@@ -111,7 +111,7 @@ class NodeConfigReaderTest {
         assertThat(result().warnings()).noneMatch(warning -> warning.contains("--tokens"));
 
         with(Setting.BIND, "0.0.0.0");
-        assertThat(result().warnings()).anyMatch(warning -> warning.startsWith("--tokens "));
+        assertThat(config().settings().isOpenByMistake()).isTrue();
 
         with(Setting.PEERS, "http://10.0.0.2:5000").with(Setting.ADVERTISE, "http://10.0.0.1:5000");
         assertRefused().hasMessageStartingWith("--tokens needs TLS unless every member is on this machine");
@@ -182,7 +182,7 @@ class NodeConfigReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"true", "ALL", "3", ""})
+    @ValueSource(strings = {"true", "ALL", "3"})
     void a_bootstrap_policy_is_one_of_two(String policy) {
         with(Setting.BOOTSTRAP, policy);
 
@@ -544,5 +544,21 @@ class NodeConfigReaderTest {
                 with(Setting.CLUSTER, "other").config().clusterId());
 
         assertThat(ids).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"/var/lib/raft\"", "'/var/lib/raft'"})
+    void a_path_that_has_kept_its_quotes_is_refused(String path) {
+        with(Setting.DATA, path);
+
+        assertRefused().hasMessageContaining("--data: " + path + " has quotes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".", ".."})
+    void an_id_of_dots_names_no_directory(String id) {
+        with(Setting.ID, id);
+
+        assertRefused().hasMessageEndingWith("set the data directory with --data");
     }
 }

@@ -128,7 +128,8 @@ class NodeProgramTest {
 
     @Test
     void an_interface_that_this_machine_does_not_have_is_no_port_in_use() {
-        assertThat(run("--id A --in-memory --bind 192.0.2.1 --check")).isEqualTo(1);
+        assertThat(run("--id A --in-memory --bind 192.0.2.1 --insecure --check"))
+                .isEqualTo(1);
 
         assertThat(err.toString())
                 .startsWith("raft-node: cannot listen on 192.0.2.1:5000")

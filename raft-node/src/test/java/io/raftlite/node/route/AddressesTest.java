@@ -38,7 +38,8 @@ class AddressesTest {
     void any_other_text_is_refused_with_the_flag_the_reason_and_an_example(String text, String reason) {
         assertThatThrownBy(() -> Addresses.parse("--peers", text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("--peers: '" + text + "' is not an address like http://localhost:5001: " + reason);
+                .hasMessage("--peers: '" + text.replace("me@", "") + "' is not an address like http://localhost:5001: "
+                        + reason);
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.raftlite.sim.client;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -69,6 +70,8 @@ final class StoreHost extends SimNode {
         Map<String, URI> members = new TreeMap<>();
         run.nodes().forEach(node -> members.put(node.id().value(), SimSockets.address(node.id())));
         NodeConfig.Builder builder = NodeConfig.builder("raft", member.value(), members)
+                .insecure()
+                .bootstrap(Bootstrap.MAJORITY)
                 .data(MemoryVolume.DATA)
                 .electionTimeout(ELECTION_TIMEOUT)
                 .heartbeat(ELECTION_TIMEOUT.dividedBy(3))

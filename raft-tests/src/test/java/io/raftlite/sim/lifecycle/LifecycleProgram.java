@@ -117,7 +117,8 @@ final class LifecycleProgram {
         if (settings.hasStandby() && id.equals(LifecycleSettings.STANDBY)) {
             builder.standby();
         }
-        return builder.data(MemoryVolume.DATA)
+        return builder.insecure()
+                .data(MemoryVolume.DATA)
                 .bootstrap(settings.bootstrap())
                 .zone(run.placement().zone(host.member()))
                 .electionTimeout(settings.electionTimeout())
