@@ -28,7 +28,7 @@ jobs:
           gh release create "$GITHUB_REF_NAME" target/assets/* --verify-tag --title "Raft Lite $version" --notes "
           [What has changed, and how to upgrade]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/raft-node/docs/reference/upgrading.md)
 
-          The image is \`$registry:$version\`. For Kubernetes: \`helm install raft-lite oci://$registry/charts/raft-lite --version $version\`"
+          The image is \`$registry:$version\`. For a trial on Kubernetes: \`helm install raft-lite oci://$registry/charts/raft-lite --version $version --set insecure=true\`"
         env:
           GH_TOKEN: ${{ github.token }}
 

@@ -1,7 +1,7 @@
 # The image of a node, made from the archive of `mvn package`:
 #   docker build -t raft-lite -f raft-node/deploy/Dockerfile raft-node/target
 # One node, for programs on this machine:
-#   docker run --detach --name raft --stop-timeout 35 --publish 127.0.0.1:5000:5000 --volume raft:/data raft-lite --id A
+#   docker run --detach --name raft --stop-timeout 35 --publish 127.0.0.1:5000:5000 --volume raft:/data raft-lite --id A --insecure
 # Three nodes: compose.yaml beside this file. An image needs one writable directory, /data, and no other.
 # Behind a load balancer, add --env RAFT_DRAIN=5s. The image has no drain time, because an image cannot set a stop timeout,
 # and without one, Docker kills a node after ten seconds.

@@ -13,8 +13,8 @@ x-node: &node
 
 x-settings: &settings
   RAFT_PEERS: a=http://a:5000,b=http://b:5000,c=http://c:5000
-  # The first start needs all three nodes, so two that lose their volumes start no second cluster.
-  RAFT_BOOTSTRAP: all
+  # No TLS and no tokens: the ports are published only on loopback.
+  RAFT_INSECURE: "true"
   # For raft-client in the containers.
   RAFT_ENDPOINTS: http://a:5000,http://b:5000,http://c:5000
   RAFT_NODE_JAVA_OPTS: -Xmx256m

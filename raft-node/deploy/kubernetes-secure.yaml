@@ -143,9 +143,6 @@ spec:
                 raft-lite-0=https://raft-lite-0.raft-lite-nodes.$(NAMESPACE).svc:5000,
                 raft-lite-1=https://raft-lite-1.raft-lite-nodes.$(NAMESPACE).svc:5000,
                 raft-lite-2=https://raft-lite-2.raft-lite-nodes.$(NAMESPACE).svc:5000
-            # No cluster is bootstrapped while one of these three has data, or does not respond. raft-pod relies on that.
-            - name: RAFT_BOOTSTRAP
-              value: all
             - name: RAFT_HOSTS
               value: >-
                 raft-lite,

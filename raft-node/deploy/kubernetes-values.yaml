@@ -1,5 +1,5 @@
 # With these values, the chart renders kubernetes-secure.yaml and kubernetes-backups.yaml.
-# For kubernetes.yaml, it needs only clusterName. To move such a cluster to Helm, see docs/earlier-releases.md.
+# For kubernetes.yaml, it needs only clusterName and insecure. To move such a cluster to Helm, see docs/earlier-releases.md.
 clusterName: raft
 tls:
   secret: raft-lite

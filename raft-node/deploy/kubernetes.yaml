@@ -1,6 +1,6 @@
 # Three nodes on three machines, for those without Helm: kubectl apply -f kubernetes.yaml
 # Programs in the same namespace reach them at http://raft-lite:5000
-# These nodes have no TLS, tokens or backups; kustomization.yaml has the form with them.
+# These nodes are for a trial: they have no TLS, tokens or backups; kustomization.yaml has the form with them.
 # After a change of the image or a setting, apply the file again, and run: raft-rollout restart raft-lite
 # For groups, add RAFT_GROUPS with the value "true" to env before the first start.
 # docs/reference/kubernetes.md says how to scale, and what to do if a machine or a majority is lost.
@@ -148,9 +148,9 @@ spec:
                 raft-lite-0=http://raft-lite-0.raft-lite-nodes.$(NAMESPACE).svc:5000,
                 raft-lite-1=http://raft-lite-1.raft-lite-nodes.$(NAMESPACE).svc:5000,
                 raft-lite-2=http://raft-lite-2.raft-lite-nodes.$(NAMESPACE).svc:5000
-            # No cluster is bootstrapped while one of these three has data, or does not respond. raft-pod relies on that.
-            - name: RAFT_BOOTSTRAP
-              value: all
+            # Every pod that reaches these nodes may be able to read and change everything.
+            - name: RAFT_INSECURE
+              value: "true"
             - name: RAFT_HOSTS
               value: >-
                 raft-lite,

@@ -44,6 +44,9 @@ settings:
   # After SIGTERM, a node serves for this long, until the service has dropped it.
   drain: 5s
 
+# Whether the cluster may run without TLS and tokens. Every pod can then read and change everything.
+insecure: false
+
 # TLS needs a secret or an issuer. The chart itself creates no keys, so an upgrade cannot replace them.
 tls:
   # A secret with tls.crt, tls.key and ca.crt. The certificate must be valid for servers and clients, and

@@ -50,7 +50,12 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- if and .Values.tokens.secret (not (include "raft-lite.tlsSecret" .)) }}
 {{- fail "tokens need TLS: set tls.secret or tls.issuer.name" }}
 {{- end }}
-{{- $owners := dict "id" "" "advertise" "" "peers" "" "join" "" "bootstrap" "" "port" "" "bind" "" "data" "" "zone" "" "cluster" "clusterName" "groups" "groups" "hosts" "hosts" "tls-cert" "tls" "tls-key" "tls" "tls-ca" "tls" "tokens" "tokens" "backups" "backups" }}
+{{- $isEncrypted := and (include "raft-lite.tlsSecret" .) (ne (toString (get .Values.settings "tls-transition")) "true") }}
+{{- $isAuthenticated := or .Values.tokens.secret (eq (lower (toString (get .Values.settings "tls-clients"))) "required") }}
+{{- if not (or .Values.insecure (and $isEncrypted $isAuthenticated)) }}
+{{- fail "every pod could read and change everything: set tokens.secret, and tls.secret or tls.issuer.name. For a trial, and for a cluster that already runs without them, set insecure=true" }}
+{{- end }}
+{{- $owners := dict "insecure" "insecure" "id" "" "advertise" "" "peers" "" "join" "" "bootstrap" "" "port" "" "bind" "" "data" "" "zone" "" "cluster" "clusterName" "groups" "groups" "hosts" "hosts" "tls-cert" "tls" "tls-key" "tls" "tls-ca" "tls" "tokens" "tokens" "backups" "backups" }}
 {{- range $key, $_ := .Values.settings }}
 {{- if hasKey $owners $key }}
 {{- fail (printf "the chart sets settings.%s itself: %s" $key (get $owners $key | empty | ternary "remove it" (print "use the value " (get $owners $key)))) }}

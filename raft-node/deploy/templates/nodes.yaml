@@ -82,9 +82,11 @@ spec:
                 {{ $name }}-0={{ $scheme }}://{{ $name }}-0.{{ $domain }}:5000,
                 {{ $name }}-1={{ $scheme }}://{{ $name }}-1.{{ $domain }}:5000,
                 {{ $name }}-2={{ $scheme }}://{{ $name }}-2.{{ $domain }}:5000
-            # No cluster is bootstrapped while one of these three has data, or does not respond. raft-pod relies on that.
-            - name: RAFT_BOOTSTRAP
-              value: all
+            {{- if .Values.insecure }}
+            # Every pod that reaches these nodes may be able to read and change everything.
+            - name: RAFT_INSECURE
+              value: "true"
+            {{- end }}
             - name: RAFT_HOSTS
               value: >-
                 {{- range .Values.hosts }}

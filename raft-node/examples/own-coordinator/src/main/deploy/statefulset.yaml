@@ -41,7 +41,7 @@ spec:
                 reports-0=http://reports-0.reports-nodes.$(NAMESPACE).svc:5000,
                 reports-1=http://reports-1.reports-nodes.$(NAMESPACE).svc:5000,
                 reports-2=http://reports-2.reports-nodes.$(NAMESPACE).svc:5000
-            - {name: RAFT_BOOTSTRAP, value: all}
+            - {name: RAFT_INSECURE, value: "true"} # or RAFT_TLS_CERT, RAFT_TLS_KEY, RAFT_TLS_CA and RAFT_TOKENS
             - {name: RAFT_DATA, value: /data/raft}
           readinessProbe: # Spring opens this port after the node has caught up
             httpGet: {path: /topic, port: 8080}
