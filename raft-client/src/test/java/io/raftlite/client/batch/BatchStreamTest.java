@@ -168,6 +168,29 @@ class BatchStreamTest {
         }
     }
 
+    /** Without disks to name, nothing on the stream would make another cluster decline the batch. */
+    @Test
+    void a_batch_for_a_learned_address_waits_for_a_probe_while_the_disks_are_unknown() throws IOException {
+        try (FakeNode endpoint = new FakeNode();
+                Handles other = new Handles(LONG, endpoint.url())) {
+            openStream(other);
+            Deadline deadline = Deadline.in(LONG);
+
+            new BatchCaller(other.group().caller(), other.queues())
+                    .call(
+                            Endpoint.group(url, "a"),
+                            new Attempt(
+                                    ClientRequest.command("SET x=1"),
+                                    false,
+                                    deadline,
+                                    deadline,
+                                    (response, failure) -> {}));
+
+            accept("GET /groups/a/api/v1/cluster ");
+            assertThat(stream.getInputStream().available()).isZero();
+        }
+    }
+
     @Test
     void full_batches_overlap_once_the_link_has_carried_one() throws IOException {
         var unused = List.of(sendLarge("k"), sendLarge("k"), sendLarge("k"), sendLarge("k"));

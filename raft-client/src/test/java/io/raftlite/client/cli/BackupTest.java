@@ -6,15 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.admin.BackupFileTest;
 import io.raftlite.protocol.ApiRoute;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -211,5 +219,37 @@ class BackupTest {
         assertThat(cli.run("restore", backup("id", "abc"))).isEqualTo(5);
 
         assertThat(cli.err()).contains("is a backup of another cluster, 'größer' (this one is 'raft')");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void only_its_owner_can_read_the_copy_of_standard_input() {
+        String backup = UUID.randomUUID().toString();
+        Map<Path, String> copies = new ConcurrentHashMap<>();
+        node.serving("/api/v1/restore", request -> {
+            copies.putAll(permissionsOfCopies(backup));
+            return new FakeNode.Response(200, "{\"keys\":3,\"index\":12}");
+        });
+
+        assertThat(cli.with(backup).run("restore", "-")).isZero();
+
+        assertThat(copies.values()).containsExactly("rw-------");
+        assertThat(copies.keySet()).noneMatch(Files::exists);
+    }
+
+    private static Map<Path, String> permissionsOfCopies(String content) {
+        Map<Path, String> found = new HashMap<>();
+        for (File file : new File(System.getProperty("java.io.tmpdir"))
+                .listFiles((parent, name) -> name.startsWith("raft-client"))) {
+            Path path = file.toPath();
+            try {
+                if (file.length() == content.length() && Files.readString(path).equals(content)) {
+                    found.put(path, PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+                }
+            } catch (IOException ofAnotherTest) {
+                // That test may have deleted its file.
+            }
+        }
+        return found;
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.Handles;
+import io.raftlite.client.RaftClient;
 import io.raftlite.protocol.Forwarding;
 import java.net.URI;
 import java.time.Duration;
@@ -342,5 +343,42 @@ class LearnedAddressesTest {
 
         assertThat(ask(member, ORDERS)).isEqualTo(200);
         assertThat(routes.disksFor(URI.create(member.url() + ORDERS))).isEqualTo("n1");
+    }
+
+    @Test
+    void a_request_for_a_group_without_disks_to_name_goes_through_an_endpoint() {
+        runs(endpoint, ORDERS, STAGING);
+        ask(endpoint, ORDERS);
+        runs(member, ORDERS, STAGING);
+        askMemberItself(ORDERS);
+        memberLists("orders");
+        member.on("/groups/users" + CLUSTER, problem(404, "no-such-group", "not-applied", false))
+                .on("/groups/users" + WORK, DONE);
+        endpointReachesMemberWith("u1");
+
+        assertThat(ask(member, "/groups/users")).isEqualTo(200);
+
+        assertThat(member.received("/groups/users" + WORK)).isEmpty();
+        assertThat(endpoint.received(forward + "/groups/users" + WORK)).hasSize(1);
+    }
+
+    @Test
+    void an_address_of_another_cluster_never_gets_the_token() {
+        runs(endpoint, "", STAGING);
+        endpoint.on(forward, NOT_FORWARDED);
+        runs(member, "", PRODUCTION);
+
+        try (RaftClient client =
+                FakeNode.settings(endpoint.url()).token("raft_secret").build()) {
+            assertThatThrownBy(() -> Handles.groupOf(client)
+                            .caller()
+                            .get(member.url(), WORK, WAIT)
+                            .join())
+                    .hasMessageContaining("leads to another cluster");
+        }
+
+        assertThat(member.received(CLUSTER)).isNotEmpty();
+        assertThat(member.authorizations()).isEmpty();
+        assertThat(endpoint.authorizations()).contains("Bearer raft_secret");
     }
 }

@@ -2,6 +2,9 @@ package io.raftlite.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.NodeException;
+import io.raftlite.node.RaftNode;
 import io.raftlite.node.config.NodeConfigReader;
 import io.raftlite.node.config.Setting;
 import io.raftlite.node.config.Settings;
@@ -13,10 +16,12 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -221,5 +226,39 @@ class NodeProgramTest {
         assertThat(run("demo --port=" + port)).isEqualTo(2);
 
         assertThat(err.toString()).startsWith("raft-node: --port: '" + port + "' is not a port in 1..65533");
+    }
+
+    /** Returns the commands for node A in the refusal of an open node, each with START in place of the user's own words. */
+    private List<String> printedStarts() {
+        String arguments = "--id A --bind 0.0.0.0 --data " + directory;
+        assertThat(run(arguments + " --check")).isEqualTo(2);
+        return err.toString()
+                .lines()
+                .filter(line -> line.contains("--id A"))
+                .map(line -> line.strip()
+                        .replaceFirst("raft-node --id A --bind 0.0.0.0 --data \\S+", "START")
+                        .replaceFirst("--tls-cert .*ca.pem", "TLS"))
+                .toList();
+    }
+
+    @Test
+    void a_new_open_node_prints_a_secured_start_and_an_insecure_one() {
+        assertThat(printedStarts()).containsExactly("START TLS --tokens tokens.txt", "START --insecure");
+    }
+
+    @Test
+    void an_open_node_with_data_prints_the_variable_and_then_the_transition() throws NodeException {
+        RaftNode.start(NodeConfig.builder("raft", "A", Map.of("A", URI.create("http://localhost:5000")))
+                        .mounted()
+                        .data(directory)
+                        .build())
+                .close();
+
+        assertThat(printedStarts())
+                .containsExactly(
+                        "RAFT_INSECURE=true START",
+                        "RAFT_INSECURE=true START TLS --tls-transition",
+                        "RAFT_INSECURE=true START TLS",
+                        "START TLS --tokens tokens.txt");
     }
 }
