@@ -431,7 +431,7 @@ class RaftClientTest {
         }
         assertThatThrownBy(() -> RaftClient.connect("ops:secret@host:port"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("the endpoint 'host:port' is not an address");
+                .hasMessageStartingWith("endpoint 1 is not an address");
     }
 
     @Test
@@ -439,5 +439,11 @@ class RaftClientTest {
         assertThatThrownBy(() -> client(URI.create("http://localhost:99999")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'http://localhost:99999' is not an address");
+    }
+
+    @Test
+    void a_comma_in_a_password_shows_no_part_of_it() {
+        assertThatThrownBy(() -> RaftClient.connect("http://me:sec,ret@localhost:1"))
+                .hasMessage("endpoint 1 is not an address; in a password, write signs like ',' as %2C");
     }
 }

@@ -72,7 +72,7 @@ final class ContextCommand extends Subcommand {
         try {
             Map<String, String> variables = contexts().read(name);
             String group = variables.getOrDefault(Contexts.GROUP, "");
-            return Passwords.hide(variables.getOrDefault(Contexts.ENDPOINTS, ""))
+            return Passwords.hideInAddresses(variables.getOrDefault(Contexts.ENDPOINTS, ""))
                     + (group.isEmpty() ? "" : " --group " + group);
         } catch (UsageException invalid) {
             return "cannot be used: " + invalid.getMessage();
@@ -83,8 +83,8 @@ final class ContextCommand extends Subcommand {
         for (String variable : List.of(Contexts.ENDPOINTS, Contexts.GROUP)) {
             String wins = root().terminal().environment().getOrDefault(variable, "");
             if (!wins.isEmpty()) {
-                print("but " + variable + " is set, and wins: " + Passwords.hide(wins) + "; to use a context: unset "
-                        + variable);
+                print("but " + variable + " is set, and wins: " + Passwords.hideInAddresses(wins)
+                        + "; to use a context: unset " + variable);
             }
         }
     }

@@ -2,7 +2,6 @@ package io.raftlite.client.text;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.raftlite.common.Passwords;
 import io.raftlite.protocol.GroupPath;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +57,7 @@ public record Endpoint(URI url, String authorization) {
      * Parses addresses that are separated by commas or spaces.
      *
      * @param scheme what an address without a scheme begins with, such as {@code http://}
-     * @throws IllegalArgumentException naming, without its password, the one that is no address
+     * @throws IllegalArgumentException naming the one that is no address, but no password
      */
     public static List<URI> list(String text, String scheme) {
         List<URI> addresses = new ArrayList<>();
@@ -67,7 +66,12 @@ public record Endpoint(URI url, String authorization) {
             String token = tokens.nextToken();
             String address = token.contains("://") ? token : scheme + token;
             if (parse(address).isEmpty()) {
-                throw new IllegalArgumentException("the endpoint '" + Passwords.hide(token) + "' is not an address");
+                // A separator in a password leaves a part of it in any token.
+                throw new IllegalArgumentException(
+                        text.contains("@")
+                                ? "endpoint " + (addresses.size() + 1)
+                                        + " is not an address; in a password, write signs like ',' as %2C"
+                                : "the endpoint '" + token + "' is not an address");
             }
             addresses.add(URI.create(address.replaceFirst("/+$", "")));
         }

@@ -65,6 +65,10 @@ public final class NodeConfigReader {
         String name = name();
         int port = port(settings.get(Setting.PORT), 1);
         List<String> peers = words(settings.get(Setting.PEERS));
+        if (peers.stream().anyMatch(peer -> peer.lastIndexOf('@') > peer.lastIndexOf("=http"))) {
+            // A separator in a password would leave a part of it in the error about a single address.
+            throw new IllegalArgumentException("--peers: an address must have only host and port, and no password");
+        }
         Optional<URI> join = join(peers);
         boolean simple = peers.stream().allMatch(peer -> URL.matcher(peer).matches());
         SortedMap<NodeId, URI> others = others(peers, simple);
