@@ -42,7 +42,14 @@ public record MemberAdvice(String group) {
                 + "--id NEW-ID "
                 + (isHere ? "--port PORT" : "--advertise " + member.getScheme() + "://HOST:PORT --port PORT")
                 + " --join " + DisplayText.shellQuoted(member.toString())
-                + sharedFlags(status);
+                + sharedFlags(status)
+                + (isHere ? "" : flagsBeyondLoopback(status.security()));
+    }
+
+    private static String flagsBeyondLoopback(StatusResponse.Security security) {
+        boolean isSecured =
+                security.tls() && (security.tokens() || security.tlsClients().equals("required"));
+        return " --data DATA-DIR" + (isSecured ? "" : " --insecure");
     }
 
     private static String sharedFlags(StatusResponse status) {

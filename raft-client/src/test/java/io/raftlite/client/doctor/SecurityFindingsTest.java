@@ -75,7 +75,8 @@ class SecurityFindingsTest {
                 .satisfies(finding -> {
                     assertThat(finding.isProblem()).isFalse();
                     assertThat(finding.what()).isEqualTo("anybody on the network can use A and B");
-                    assertThat(finding.advice()).contains("raft-node certs", "--tls-cert", "--tokens");
+                    assertThat(finding.advice())
+                            .contains("raft-node certs", "--tls-cert", "--tls-transition", "--tokens");
                 });
         assertThat(SecurityFindings.findings(List.of(encrypted), NOW))
                 .singleElement()

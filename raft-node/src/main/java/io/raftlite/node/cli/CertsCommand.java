@@ -34,6 +34,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class CertsCommand {
     private static final int FIRST_PORT = 5000;
     private static final String CA_NAME = "ca";
+    private static final String ONLY_KNOWN_CLIENTS = " --tls-clients required";
 
     private final Path directory;
     private final HeldCertificate ca;
@@ -86,9 +87,15 @@ final class CertsCommand {
         } catch (IOException failure) {
             throw new NodeException("cannot write to " + directory + ": " + failure.getMessage(), failure);
         }
+        boolean hasClient = hosts.containsValue(List.of());
         // Neither a client nor a wildcard is one node that a command could start.
         hosts.values().removeIf(own -> own.isEmpty() || own.get(0).startsWith("*"));
-        commands(directory, hosts, isCreated).forEach(out::println);
+        List<String> commands = commands(directory, hosts, isCreated);
+        commands.forEach(out::println);
+        if (isCreated && !hasClient && commands.stream().anyMatch(command -> command.contains(ONLY_KNOWN_CLIENTS))) {
+            out.println("# Clients need a certificate too: " + ProgramCommands.node() + " certs --out "
+                    + ShellWord.of(directory) + " client");
+        }
         return CommandLine.ExitCode.OK;
     }
 
@@ -187,7 +194,7 @@ final class CertsCommand {
                     + " --tls-cert " + ShellWord.of(directory.resolve(id + ".pem"))
                     + " --tls-key " + ShellWord.of(directory.resolve(id + ".key"))
                     + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem"))
-                    + (isLocal ? "" : " --tls-clients required --data ~/raft-data/" + id));
+                    + (isLocal ? "" : ONLY_KNOWN_CLIENTS + " --data ~/raft-data/" + id));
         });
         return commands;
     }

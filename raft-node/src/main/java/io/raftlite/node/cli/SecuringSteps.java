@@ -7,6 +7,7 @@ import io.raftlite.node.demo.ProgramCommands;
 import io.raftlite.node.host.Exposure;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -24,13 +25,22 @@ final class SecuringSteps {
         this.config = config;
         this.hasCertificate = config.settings().tls().isPresent();
         this.start = ProgramCommands.node()
-                + arguments.stream()
-                        .filter(word -> !word.matches("--insecure(=.*)?"))
+                + withoutReplacedFlags(arguments).stream()
                         .map(word -> " " + ShellWord.of(word))
                         .collect(Collectors.joining())
                 + (Exposure.lacksDirectory(config)
                         ? " --data " + ShellWord.of(config.data().toAbsolutePath())
                         : "");
+    }
+
+    private static List<String> withoutReplacedFlags(List<String> arguments) {
+        List<String> kept = new ArrayList<>(arguments);
+        int noTokens = Collections.indexOfSubList(kept, List.of("--tokens", ""));
+        if (noTokens >= 0) {
+            kept.subList(noTokens, noTokens + 2).clear();
+        }
+        kept.removeIf(word -> word.matches("--insecure(=.*)?|--tokens="));
+        return kept;
     }
 
     static List<String> of(NodeConfig config, List<String> arguments) {

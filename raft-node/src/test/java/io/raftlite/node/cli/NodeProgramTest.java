@@ -8,6 +8,7 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.node.config.NodeConfigReader;
 import io.raftlite.node.config.Setting;
 import io.raftlite.node.config.Settings;
+import io.raftlite.node.host.NodeSecurity;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.io.ByteArrayOutputStream;
@@ -229,8 +230,8 @@ class NodeProgramTest {
     }
 
     /** Returns the commands for node A in the refusal of an open node, each with START in place of the user's own words. */
-    private List<String> printedStarts() {
-        String arguments = "--id A --bind 0.0.0.0 --data " + directory;
+    private List<String> printedStarts(String moreFlags) {
+        String arguments = "--id A --bind 0.0.0.0 --data " + directory + moreFlags;
         assertThat(run(arguments + " --check")).isEqualTo(2);
         return err.toString()
                 .lines()
@@ -241,9 +242,10 @@ class NodeProgramTest {
                 .toList();
     }
 
-    @Test
-    void a_new_open_node_prints_a_secured_start_and_an_insecure_one() {
-        assertThat(printedStarts()).containsExactly("START TLS --tokens tokens.txt", "START --insecure");
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --tokens=", " --tokens "})
+    void a_new_open_node_prints_a_secured_start_and_an_insecure_one(String noTokens) {
+        assertThat(printedStarts(noTokens)).containsExactly("START TLS --tokens tokens.txt", "START --insecure");
     }
 
     @Test
@@ -254,11 +256,61 @@ class NodeProgramTest {
                         .build())
                 .close();
 
-        assertThat(printedStarts())
+        assertThat(printedStarts(""))
                 .containsExactly(
                         "RAFT_INSECURE=true START",
                         "RAFT_INSECURE=true START TLS --tls-transition",
                         "RAFT_INSECURE=true START TLS",
                         "START TLS --tokens tokens.txt");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://me:sec,ret@b:1", "B=http://me:sec=ret@b:1", "me:secret@b:1"})
+    void no_part_of_the_password_of_a_peer_is_printed(String peers) {
+        assertThat(run("--id A --check --peers " + peers)).isEqualTo(2);
+
+        assertThat(err.toString()).contains("no password").doesNotContain("sec", "ret");
+    }
+
+    @Test
+    void only_addresses_lose_their_passwords_in_the_printed_configuration() {
+        assertThat(run("--id A --cluster prod:eu@acme --join me:secret@b:1 --print-config"))
+                .isZero();
+
+        assertThat(out.toString()).contains("cluster=prod:eu@acme").doesNotContain("secret");
+    }
+
+    @Test
+    void certificates_for_other_machines_come_with_the_step_for_their_clients() {
+        assertThat(run("certs --out " + directory + " A=192.0.2.1")).isZero();
+
+        assertThat(out.toString()).contains("--tls-clients required", "certs --out " + directory + " client");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"required,false", "optional,true"})
+    void a_node_that_requires_client_certificates_does_not_report_that_it_is_open(String clients, boolean isOpen)
+            throws NodeException {
+        assertThat(run("certs --out " + directory + " A=localhost")).isZero();
+        NodeConfig config = NodeConfig.fromEnvironment(Map.of(
+                        "RAFT_ID",
+                        "A",
+                        "RAFT_BIND",
+                        "0.0.0.0",
+                        "RAFT_ADVERTISE",
+                        "https://localhost:5000",
+                        "RAFT_TLS_CERT",
+                        directory.resolve("A.pem").toString(),
+                        "RAFT_TLS_KEY",
+                        directory.resolve("A.key").toString(),
+                        "RAFT_TLS_CA",
+                        directory.resolve("ca.pem").toString(),
+                        "RAFT_TLS_CLIENTS",
+                        clients))
+                .build();
+
+        try (NodeSecurity security = NodeSecurity.of(config)) {
+            assertThat(security.status().open()).isEqualTo(isOpen);
+        }
     }
 }
