@@ -1,5 +1,6 @@
 package io.raftlite.callbacks;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.Message;
@@ -94,7 +95,9 @@ final class DriverScenario implements Scheduler {
     }
 
     private ReplicaDriver.Builder builder(String id, StateMachine machine) {
-        return ReplicaDriver.builder(id, FOUNDERS, machine).clock(() -> nanos);
+        return ReplicaDriver.builder(id, FOUNDERS, machine)
+                .bootstrap(Bootstrap.MAJORITY)
+                .clock(() -> nanos);
     }
 
     private void startCorrect(String id) {
