@@ -1,5 +1,6 @@
 package io.raftlite.node.cli;
 
+import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -16,6 +17,8 @@ final class LogbackSetup {
     /** The parent of all loggers of this program. */
     static final String PROGRAM_LOGGER = "io.raftlite";
 
+    private static final int MAX_WAITING_LINES = 8_192;
+
     private LogbackSetup() {}
 
     /** Configures logback, and returns the buffer of recent log lines. */
@@ -25,10 +28,13 @@ final class LogbackSetup {
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setContext(context);
         console.setEncoder(encoder(context, format));
-        console.setImmediateFlush(false);
         console.start();
-        AsyncLogAppender lines = new AsyncLogAppender(console);
+        // If nobody reads the output, as when a terminal is paused, lines are lost: the protocol never waits for one.
+        AsyncAppender lines = new AsyncAppender();
+        lines.setNeverBlock(true);
+        lines.setQueueSize(MAX_WAITING_LINES);
         lines.setContext(context);
+        lines.addAppender(console);
         lines.start();
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(lines);

@@ -5,7 +5,7 @@
  *   {@link NodeProgram}        parses the command line, and runs one of the classes named Command
  *   {@link NodeCommand}        starts a node; {@link ProcessShutdown} stops it
  *   {@link ConfigFile}         reads the file of --config; {@link io.raftlite.node.config} checks the settings
- *   {@link LogSetup}           logging: {@link AsyncLogAppender} to standard output, {@link RecentLogLines} for reports
+ *   {@link LogSetup}           logging: {@link LogbackSetup} to standard output, {@link RecentLogLines} for reports
  * </pre>
  *
  * <p>Internal: it may change with every version.
