@@ -28,7 +28,7 @@ class OlderLibrariesTest {
 
     private static final String OKHTTP_5 = "okhttp-jvm-5.0.0 okio-jvm-3.15.0 kotlin-stdlib-2.2.0";
 
-    private static final String MINIMUM = OKHTTP_4 + " gson-2.8.9 undertow-core-2.2.37.Final jboss-threads-3.1.0.Final"
+    private static final String MINIMUM = OKHTTP_4 + " gson-2.11.0 undertow-core-2.2.37.Final jboss-threads-3.1.0.Final"
             + " slf4j-api-1.7.36 logback-classic-1.2.13 logback-core-1.2.13 prometheus-metrics-model-1.0.0";
 
     @TempDir
@@ -72,8 +72,6 @@ class OlderLibrariesTest {
                 .filteredOn(line -> !line.matches("io/raftlite/\\w+/cli/.*"))
                 .isNotEmpty()
                 .isSubsetOf(
-                        "io/raftlite/common/BoundedJson needs com/google/gson/Strictness",
-                        "io/raftlite/common/BoundedJson needs com/google/gson/stream/JsonReader.setStrictness:(Lcom/google/gson/Strictness;)V",
                         "io/raftlite/common/HttpUpgrade needs okhttp3/Response.socket:()Lokio/Socket;",
                         "io/raftlite/common/HttpUpgrade needs okio/Socket");
     }
@@ -120,7 +118,7 @@ class OlderLibrariesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Gson,gson-2.8.5",
+        "Gson,gson-2.10.1",
         "OkHttp,okhttp-3.14.9",
         "Okio,okio-1.17.2",
         "Okio,okio-jvm-3.6.0",

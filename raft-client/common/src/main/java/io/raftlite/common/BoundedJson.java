@@ -30,8 +30,6 @@ public final class BoundedJson extends JsonReader {
     /** A longer body is decoded as a stream; for a short one, the stream's buffer would cost more than a copy. */
     private static final int MAX_COPIED_BYTES = 64 << 10;
 
-    private static final boolean HAS_STRICTNESS = hasStrictness();
-
     private final int maxValues;
     private int values;
     private int depth;
@@ -39,15 +37,6 @@ public final class BoundedJson extends JsonReader {
     private BoundedJson(Reader text, int maxValues) {
         super(text);
         this.maxValues = maxValues;
-    }
-
-    private static boolean hasStrictness() {
-        try {
-            new JsonReader(new StringReader("")).setStrictness(Strictness.STRICT);
-            return true;
-        } catch (LinkageError older) {
-            return false;
-        }
     }
 
     /**
@@ -77,10 +66,8 @@ public final class BoundedJson extends JsonReader {
         Reader text = utf8.remaining() <= MAX_COPIED_BYTES
                 ? new StringReader(decoder.decode(utf8.duplicate()).toString())
                 : new InputStreamReader(stream(utf8.duplicate()), decoder);
-        JsonReader reader = new BoundedJson(HAS_STRICTNESS ? text : new StrictJsonText(text), Integer.MAX_VALUE);
-        if (HAS_STRICTNESS) {
-            reader.setStrictness(Strictness.STRICT);
-        }
+        JsonReader reader = new BoundedJson(text, Integer.MAX_VALUE);
+        reader.setStrictness(Strictness.STRICT);
         return reader;
     }
 

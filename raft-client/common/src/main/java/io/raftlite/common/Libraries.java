@@ -55,8 +55,8 @@ public final class Libraries {
 
     private static List<String> findTooOld() {
         List<String> tooOld = new ArrayList<>();
-        if (!has("com.google.gson.JsonArray", "isEmpty")) {
-            tooOld.add(advice("Gson", "com.google.gson.JsonArray", "com.google.code.gson:gson 2.8.9"));
+        if (!has("com.google.gson.stream.JsonReader", "setStrictness")) {
+            tooOld.add(advice("Gson", "com.google.gson.stream.JsonReader", "com.google.code.gson:gson 2.11.0"));
         }
         // Only the first of these is named, because a newer OkHttp usually brings the others along.
         if (!has("okhttp3.EventListener", "canceled")) {

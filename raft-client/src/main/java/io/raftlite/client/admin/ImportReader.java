@@ -82,8 +82,7 @@ public final class ImportReader {
         try {
             reader.readAll();
             return reader.source;
-        } catch (MalformedJsonException | NumberFormatException malformed) {
-            // Gson before 2.11 throws the second for wrong digits in an escape.
+        } catch (MalformedJsonException malformed) {
             throw reader.refusal("is not valid JSON", FORMATS);
         }
     }
