@@ -176,7 +176,7 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
                 members.stream().filter(member -> !member.id().equals(id)).toList(), outgoing, recoveries, logId);
     }
 
-    /** Returns this configuration with another log id; with 0, as release 1.1 reads and writes it. */
+    /** Returns this configuration with another log id; with 0, it is derived from the incarnations. */
     public Configuration withLogId(long other) {
         return new Configuration(members, outgoing, recoveries, other);
     }
@@ -193,7 +193,7 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
      *        u8   kind: 0 voter, 1 learner, 2 joining, 3 leaving
      *        u64  incarnation, 0 for none, {@link Member#NO_DISK} for a disk that forgot entries
      *   u16  number of outgoing voters, then for each: u16 its position among the members, from 0
-     *   u64  log id; left out if it is the derived one. Release 1.1 stops reading before it
+     *   u64  log id; left out if it is the derived one
      * </pre>
      */
     public ByteBuffer encode() {

@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
  * from winning an election (Figure 8). So a server that jumps moves its last repetition behind the target, as a plain no-op. The
  * leader of that term does the same, so the entry is equal in all logs.
  *
- * <p><b>Release 1.2</b> takes an announcement for a plain no-op. As a follower it gets the snapshot from the leader. As a leader it
- * would append commands in the gap, so a node asks for no jump while it knows of such a member. If one leads all the same, a server
- * that has jumped halts instead of acknowledging them, and the others do not jump.
+ * <p>If a leader appends commands in the gap all the same, a server that has jumped halts instead of acknowledging them.
  *
  * @param announcement the entry that has first announced this jump
  * @param index the index of the target

@@ -248,8 +248,7 @@ final class MembershipChanger {
      * <p>While a voter is unresponsive, no vote is added: that would raise the quorum. So of {A B C D} with B dead, one
      * more failure would stop the cluster, but not of {A C D}. A joining member takes the vote of a dead voter instead,
      * which becomes a joining member itself, and votes again when it is back. This is a joint change like any other, so
-     * it is safe even if that voter lives. Clients of release 1.0 need it: they remove a member only after its
-     * successor votes.
+     * it is safe even if that voter lives.
      */
     private Configuration promoted(Configuration current) {
         Configuration next = current;

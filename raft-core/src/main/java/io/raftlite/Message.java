@@ -204,8 +204,7 @@ public sealed interface Message {
      *
      * @param readSequence the leader's latest read sequence, repeated in the response
      * @param leaseMillis how long after its receipt the receiver is asked to vote for nobody else; 0 for no lease
-     * @param sleeps whether the leader has nothing to do, so that the receiver may quiesce (stop its timer). Servers of
-     *     release 1.0 do not know this
+     * @param sleeps whether the leader has nothing to do, so that the receiver may quiesce (stop its timer)
      */
     record Heartbeat(
             Envelope envelope, long term, long leaderCommit, long readSequence, long leaseMillis, boolean sleeps)
@@ -240,7 +239,7 @@ public sealed interface Message {
      *     a restart, so that the leader sends an append to show it again
      * @param leaseMillis that of the heartbeat, if the responder promises to vote for nobody else for so long; else 0
      * @param appliedIndex how far the responder's state machine has applied the log; empty if the responder does not say
-     *     that, like those of release 1.0
+     *     that
      * @param sleeps whether the responder has quiesced (stopped its timer), as the heartbeat allowed
      */
     record HeartbeatResponse(

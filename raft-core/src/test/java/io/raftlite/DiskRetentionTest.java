@@ -41,16 +41,6 @@ class DiskRetentionTest {
         assertThat(tail.excessIndex()).isEqualTo(49);
     }
 
-    @Test
-    void a_copy_goes_its_own_way() {
-        add(1, 16);
-        DiskRetention copy = tail.copy();
-
-        add(17, 100);
-
-        assertThat(copy.excessIndex()).isZero();
-    }
-
     private void add(long first, long last) {
         for (long index = first; index <= last; index++) {
             tail.add(index, 100);

@@ -187,7 +187,7 @@ class FoundingTest {
         Handshake replaying = new Handshake(newDisk, 0, OLD_LOG, 1);
 
         assertThat(leader.logId()).isNotEqualTo(LogId.NONE);
-        assertThat(replaying.judge(leader)).isEqualTo(Handshake.Verdict.ADMITTED);
+        assertThat(replaying.judge(leader, 1)).isEqualTo(Handshake.Verdict.ADMITTED);
     }
 
     @Test

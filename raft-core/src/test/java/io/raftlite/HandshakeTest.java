@@ -39,7 +39,7 @@ class HandshakeTest {
             String story, long bindsSender, long ownLog, long bindsReceiver, long itsLog, long index, Verdict verdict) {
         Handshake own = new Handshake(RECEIVER, bindsSender, ownLog, 10);
 
-        assertThat(own.judge(new Handshake(SENDER, bindsReceiver, itsLog, index)))
+        assertThat(own.judge(new Handshake(SENDER, bindsReceiver, itsLog, index), 1))
                 .as(story)
                 .isEqualTo(verdict);
     }

@@ -202,11 +202,10 @@ class RaftLogTest {
         long seed = repetition.getCurrentRepetition();
         Random random = new Random(seed);
         RaftLog model = new RaftLog(RecoveredState.fresh(Configuration.EMPTY), 1 << 20, 1 << 20);
-        RaftLog log = model.copy();
+        RaftLog log = new RaftLog(RecoveredState.fresh(Configuration.EMPTY), 1 << 20, 1 << 20);
         int released = 0;
         for (int step = 0; step < 1_000; step++) {
             List.of(model, log).forEach(randomStep(random, model));
-            log = log.copy();
             log.release(log.lastIndex());
 
             assertThat(List.of(log.firstRecent(), log.excessIndex()))

@@ -446,7 +446,7 @@ class ReplicationTest {
     void a_copy_goes_its_own_way_from_the_same_state() {
         TestServer leader = TestServer.of(3, 0, NodeId.NONE).elected();
         leader.propose(1, "x");
-        Raft copy = leader.raft.copy(message -> {}, () -> 0);
+        Raft copy = leader.copy().raft;
         assertThat(copy.stateHash()).isEqualTo(leader.raft.stateHash());
 
         copy.propose(2, List.of(Proposal.command(TestServer.bytes("y"))));

@@ -2,11 +2,13 @@ package io.raftlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.junit.CoreCopy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -43,7 +45,8 @@ final class TestServer {
 
     private TestServer(TestServer other) {
         this.config = other.config;
-        this.raft = other.raft.copy(sent::add, () -> now);
+        this.raft =
+                CoreCopy.of(other.raft, Map.of(Transport.class, (Transport) sent::add, Clock.class, (Clock) () -> now));
         this.writes.addAll(other.writes);
         this.sent.addAll(other.sent);
         this.incarnations.putAll(other.incarnations);

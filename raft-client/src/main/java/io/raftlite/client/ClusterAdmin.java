@@ -132,7 +132,11 @@ public final class ClusterAdmin {
         }
     }
 
-    /** For this library only. */
+    /**
+     * For this library only.
+     *
+     * @hidden
+     */
     @SuppressWarnings("exports")
     public ClusterAdmin(AdminRequests requests) {
         this(new MemberChanges(requests, false, OptionalLong.empty(), ProgressListener.NONE));
@@ -196,7 +200,7 @@ public final class ClusterAdmin {
         return Usage.fetch(cluster);
     }
 
-    /** Returns what each token uses of the nodes that respond. It is empty for the administrator of one group, and for nodes before release 1.8. */
+    /** Returns what each token uses of the nodes that respond. It is empty for the administrator of one group. */
     public List<Usage.Token> usageOfTokens() {
         return Usage.tokens(cluster);
     }
@@ -334,8 +338,7 @@ public final class ClusterAdmin {
      * this again to continue.
      *
      * <p>It fails with the code {@code invalid-change} if the member is sound, {@code no-quorum} if the other voters are no majority,
-     * {@code restart-needed} if the node cannot move a damaged copy aside while it runs, and {@code unsupported} if the leader runs a
-     * release before 1.5. With the second and the third, the other groups are repaired first.
+     * and {@code restart-needed} if the node cannot move a damaged copy aside while it runs. With the second and the third, the other groups are repaired first.
      *
      * @param wait how long the member may take to catch up in one group
      * @param steps gets a sentence whenever groups are done
@@ -529,7 +532,7 @@ public final class ClusterAdmin {
 
     /**
      * Collects what a bug report needs from all reachable nodes in an archive that appears only when it is complete:
-     * a {@code .tar.gz} if the name of the file ends so, else a zip. It has the status, the settings, the latest lines
+     * a zip. It has the status, the settings, the latest lines
      * of the log, the metrics, the threads and the timing of the disk; no keys, values, commands or secrets. With tokens,
      * an administrator's is needed for all of it.
      *
@@ -572,7 +575,7 @@ public final class ClusterAdmin {
     /**
      * Creates a group. Like {@link #moveGroup} and {@link #deleteGroup}, it needs a majority of all nodes, continues in the
      * cluster if this method returns or fails early, and can be repeated. An attempt that a node executes late never hits a later
-     * group of that name, unless the node has release 1.2.
+     * group of that name.
      *
      * @param kind {@code store}, or one that the program of the nodes has registered
      * @param nodes the ids or names of its first members; none for all nodes
@@ -610,7 +613,7 @@ public final class ClusterAdmin {
      *
      * @return whether the group has elected a leader within {@code wait} after a node has read the file
      * @throws IOException if the file cannot be read
-     * @throws Refused with the code {@code no-such-path} or {@code unsafe} if its nodes run release 1.2
+     * @throws Refused with the code {@code unsafe} unless a majority of its nodes responds
      */
     public boolean createGroup(String name, String kind, Collection<String> nodes, Path backup, Duration wait)
             throws IOException {
@@ -768,7 +771,11 @@ public final class ClusterAdmin {
         }
     }
 
-    /** For this library only. */
+    /**
+     * For this library only.
+     *
+     * @hidden
+     */
     @SuppressWarnings("exports")
     public AdminRequests requests() {
         return cluster;

@@ -18,7 +18,7 @@ public record Groups(List<Group> all, List<Leftover> leftovers, List<Leftover> o
     public static final String CATALOG = "_catalog";
 
     /**
-     * A node. A node of release 1.1 is named by its address.
+     * A node.
      *
      * @param id its id as a member
      * @param name its display name

@@ -59,7 +59,7 @@ final class ImportLimits {
         try {
             return cluster.call(ClientRequest.get(ApiRoute.RIGHTS));
         } catch (Refused refused) {
-            // Nodes before release 1.6 lack the route, and a proxy may not pass it.
+            // A proxy may not pass this route.
             if (refused.code().equals(ErrorCodes.NO_SUCH_PATH) || refused.code().equals(ClientCodes.NO_NODE)) {
                 return new JsonObject();
             }

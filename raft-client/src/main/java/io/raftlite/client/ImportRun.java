@@ -9,17 +9,13 @@ import io.raftlite.client.admin.BadPathException;
 import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.admin.ImportReader;
 import io.raftlite.client.admin.ImportSource;
-import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
-import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,11 +71,10 @@ final class ImportRun {
         if (first != null) {
             checkAgainstStore(options.overwrites && source.looksKeysOnly());
         }
-        boolean raisesVersion = firstToNeedRise != null && !hasRisen(firstToNeedRise);
         if (!options.isDryRun) {
             write();
         }
-        return tally.result(raisesVersion);
+        return tally.result();
     }
 
     private void checkAgainstStore(boolean mayEmptyValues) throws IOException {
@@ -161,17 +156,6 @@ final class ImportRun {
         return entry.sizeBytes() > MAX_ENTRY_BYTES ? Optional.of(Reason.TOO_LARGE) : Optional.empty();
     }
 
-    /** Reads a key first, because the endpoints may not have the group, and the response leads to a node that has. */
-    private boolean hasRisen(ImportEntry entry) {
-        var unused = ImportPreview.mayExist(client, entry.key());
-        ClientContext cluster = client.cluster;
-        List<CompletableFuture<StatusResponse>> nodes =
-                cluster.endpoints().all().stream().map(cluster::status).toList();
-        return nodes.stream()
-                .flatMap(node -> ClientFutures.await(node).versions().stream())
-                .anyMatch(versions -> versions.inForce() >= EXTENDED_VERSION);
-    }
-
     private void write() throws IOException {
         if (firstToNeedRise != null) {
             raiseVersion(firstToNeedRise);
@@ -188,7 +172,7 @@ final class ImportRun {
         }
     }
 
-    /** Sends a transaction that needs the new version and changes no key. So an older member stops the import before it begins. */
+    /** Sends a transaction that needs the new version and changes no key. So a member that is down stops the import before it begins. */
     private void raiseVersion(ImportEntry entry) {
         Transaction probe =
                 client.transaction().ifBytes(entry.key(), entry.value().bytes());

@@ -50,9 +50,9 @@ final class ImportTally {
         return key.length() > MAX_EXAMPLE_LENGTH ? key.substring(0, MAX_EXAMPLE_LENGTH) + "…" : key;
     }
 
-    KeyImport.Result result(boolean raisesVersion) {
+    KeyImport.Result result() {
         List<Omission> omissions = new ArrayList<>();
         examples.forEach((reason, keys) -> omissions.add(new Omission(reason, omitted.getOrDefault(reason, 0L), keys)));
-        return new KeyImport.Result(created, replaced, unchanged, omissions, raisesVersion);
+        return new KeyImport.Result(created, replaced, unchanged, omissions);
     }
 }

@@ -64,10 +64,8 @@ public final class KeyImport {
      * @param replaced the number of keys that had another value
      * @param unchanged the number of keys that had the same value
      * @param omissions what was not imported; empty if the store has everything
-     * @param raisesVersion whether a binary value, or a key that is not one word without {@code =}, raises the store to version 4,
-     *     from which there is no way back to release 1.5; false if it had that version already
      */
-    public record Result(long created, long replaced, long unchanged, List<Omission> omissions, boolean raisesVersion) {
+    public record Result(long created, long replaced, long unchanged, List<Omission> omissions) {
         public Result {
             omissions = List.copyOf(omissions);
         }

@@ -77,7 +77,7 @@ final class LockQueues {
         return place;
     }
 
-    /** Returns the request for the first waiter. Nodes of release 1.0 also return keys that are not waiters. */
+    /** Returns the request for the first waiter. */
     static ClientRequest first(String queue) {
         String name = StoreRequests.encode(StoreRequests.requirePlainKey(queue));
         return ClientRequest.get(

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.UUID;
 
-/** A transaction as a request of its own with an idempotency key, for a client without sessions, and for older nodes. */
+/** A transaction as a request of its own with an idempotency key, for a client without sessions. */
 final class TransactionJson {
 
     private TransactionJson() {}

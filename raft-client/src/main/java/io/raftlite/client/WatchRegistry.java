@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class WatchRegistry {
     private static final Logger logger = LoggerFactory.getLogger(WatchRegistry.class);
 
-    /** At a node before release 1.8, each feed has a thread and a connection. */
+    /** Bounds what one client can make its node keep and compare. */
     private static final int MAX_FEEDS = 500;
 
     private final ClientContext cluster;

@@ -22,7 +22,7 @@ class BatchTest {
         byte[] bytes = {(byte) 0xde, (byte) 0xad, (byte) 0xbe, (byte) 0xef};
         ClientRequest batch = ClientRequest.batchOf(List.of(
                 ClientRequest.command("SET x=ä"),
-                ClientRequest.data(bytes).inSession(new SessionWindow.Position(12, 5, 4)),
+                ClientRequest.command(ByteBuffer.wrap(bytes)).inSession(new SessionWindow.Position(12, 5, 4)),
                 ClientRequest.command("")));
 
         ByteBuffer frames = ByteBuffer.wrap(batch.content().orElseThrow().bytes());

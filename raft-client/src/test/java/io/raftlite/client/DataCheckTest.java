@@ -88,7 +88,8 @@ class DataCheckTest {
 
         assertThat(check.differing()).extracting(Digest::name).containsExactly("A", "B");
         assertThat(check.members())
-                .contains(new Digest("C", "", "its release is too old for that"))
+                .anyMatch(
+                        member -> member.name().equals("C") && member.problem().contains("no such path"))
                 .hasSize(3);
     }
 

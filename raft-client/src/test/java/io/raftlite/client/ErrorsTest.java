@@ -44,7 +44,6 @@ class ErrorsTest {
         return Stream.of(
                 client.submit("SET x=1"),
                 client.submit("SET x=1", "key"),
-                client.submit(new byte[] {1}),
                 client.submit(ByteBuffer.allocate(1)),
                 client.read(ByteBuffer.allocate(1)),
                 client.set("x", "1"),
@@ -66,9 +65,7 @@ class ErrorsTest {
         try (RaftClient client = client(sessions)) {
             assertThat(everyCall(client)
                             .map(call -> call.handle((done, failure) -> failure).join()))
-                    .hasOnlyElementsOfType(Refused.class)
-                    // Older programs look for the error in the cause.
-                    .allSatisfy(failure -> assertThat(failure.getCause()).isInstanceOf(Refused.class));
+                    .hasOnlyElementsOfType(Refused.class);
         }
     }
 
@@ -118,7 +115,7 @@ class ErrorsTest {
     void null_is_named_at_once() {
         try (RaftClient client = client(true)) {
             Map<String, ThrowingCallable> calls = Map.of(
-                    "command", () -> client.submit((byte[]) null),
+                    "command", () -> client.submit((String) null),
                     "bytes", () -> client.submit((ByteBuffer) null),
                     "idempotencyKey", () -> client.submit("SET x=1", null),
                     "options", () -> client.get("x", null),

@@ -22,7 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +42,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import okhttp3.HttpUrl;
 
 /**
@@ -68,6 +71,9 @@ public final class FakeNode implements AutoCloseable {
             return isTimed ? usual : usual.plus(LONG);
         }
     };
+
+    /** What a node says of its cluster unless a test says otherwise. */
+    public static final String DISK = "disk";
 
     /** Has the port of every node, dead or alive. */
     private static final Map<Integer, Set<String>> TIMED_PATHS = new ConcurrentHashMap<>();
@@ -135,6 +141,7 @@ public final class FakeNode implements AutoCloseable {
     private final List<String> incarnations = new CopyOnWriteArrayList<>();
     private final List<Integer> connections = new CopyOnWriteArrayList<>();
     private final Map<String, Queue<Response>> responses = new ConcurrentHashMap<>();
+    private final Map<String, Function<Received, Response>> handlers = new ConcurrentHashMap<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Semaphore arrived = new Semaphore(0);
     private volatile long pauseMillis;
@@ -213,9 +220,9 @@ public final class FakeNode implements AutoCloseable {
                         + "\"},\"outcome\":\"not-applied\",\"retryable\":true,\"hint\":\"\"}");
     }
 
-    /** Returns the response of release 1.6 to a transaction in a batch. */
-    public static Response unknownFrame() {
-        return problem(400, "malformed", "not-applied", false);
+    /** Returns the refusal of a token that has no session left. */
+    public static Response noSessionLeft() {
+        return problem(503, "overloaded", "not-applied", false);
     }
 
     public static Response broken() {
@@ -263,7 +270,7 @@ public final class FakeNode implements AutoCloseable {
     public FakeNode timed(String path) {
         TIMED_PATHS
                 .get(server.getAddress().getPort())
-                .addAll(path.equals(SUBMIT) ? List.of(SUBMIT, BATCH) : List.of(path));
+                .addAll(path.equals(SUBMIT) || path.equals("/api/v1/txn") ? List.of(path, BATCH) : List.of(path));
         return this;
     }
 
@@ -286,19 +293,21 @@ public final class FakeNode implements AutoCloseable {
         response(exchange, next(path));
     }
 
-    /** A client probes a learned address with this path. Without a script, the node passes as one of release 1.0, which names no disks. */
+    /** A client probes a learned address with this path. Without a script, all nodes name one disk, and so are of one cluster. */
     private void describeCluster(HttpExchange exchange) throws IOException {
         if (responses.containsKey(CLUSTER)) {
             respondInTurn(exchange, CLUSTER);
             return;
         }
         try (exchange) {
+            exchange.getResponseHeaders().set(INCARNATION, DISK);
             exchange.sendResponseHeaders(200, -1);
         }
     }
 
     /** Computes the response to each request for a path, on any thread. */
     public FakeNode serving(String path, Function<Received, Response> handler) {
+        handlers.put(path, handler);
         server.createContext(path, exchange -> {
             Received request = new Received(
                     exchange.getRequestMethod(), exchange.getRequestURI().toString(), read(exchange));
@@ -346,9 +355,8 @@ public final class FakeNode implements AutoCloseable {
         String pathAndQuery = exchange.getRequestURI().toString();
         String body = read(exchange);
         List<ByteBuffer> frames = CommandFrames.split(ByteBuffer.wrap(body.getBytes(StandardCharsets.ISO_8859_1)));
-        if (!responses.containsKey(BATCH) && frames.stream().allMatch(frame -> frame.get(0) > 1)) {
-            // Like release 1.6, so that tests can script transactions and listings as JSON.
-            response(exchange, each(frames.stream().map(frame -> unknownFrame()).toArray(Response[]::new)));
+        if (!responses.containsKey(BATCH) && frames.stream().noneMatch(FakeNode::isPlain)) {
+            respondInBatch(exchange, frames.stream().map(frame -> ofStore(exchange, frame)));
             return;
         }
         note(exchange, pathAndQuery, body);
@@ -359,9 +367,32 @@ public final class FakeNode implements AutoCloseable {
             response(exchange, next(BATCH));
             return;
         }
+        respondInBatch(
+                exchange, frames.stream().map(frame -> isPlain(frame) ? next(SUBMIT) : ofStore(exchange, frame)));
+    }
+
+    private static boolean isPlain(ByteBuffer frame) {
+        return CommandFrames.readCommand(frame.duplicate()).kind() == CommandFrames.Kind.PLAIN;
+    }
+
+    private Response ofStore(HttpExchange exchange, ByteBuffer frame) {
+        return FakeStore.respond(CommandFrames.readCommand(frame.duplicate()), request -> {
+            note(exchange, request);
+            String path = URI.create(request.pathAndQuery()).getPath();
+            if (handlers.containsKey(path)) {
+                return handlers.get(path).apply(request);
+            }
+            return responses.keySet().stream()
+                    .filter(path::startsWith)
+                    .max(Comparator.comparing(String::length))
+                    .map(this::next)
+                    .orElse(new Response(404, ""));
+        });
+    }
+
+    private void respondInBatch(HttpExchange exchange, Stream<Response> scripted) throws IOException {
         List<Response> each = new ArrayList<>();
-        for (Command unused : commands) {
-            Response next = next(SUBMIT);
+        for (Response next : (Iterable<Response>) scripted::iterator) {
             if (!next.isForOne()) {
                 response(exchange, next);
                 return;
@@ -384,19 +415,15 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private static List<Command> commands(byte[] batch) {
-        List<Command> commands = new ArrayList<>();
-        ByteBuffer in = ByteBuffer.wrap(batch);
-        while (in.hasRemaining()) {
-            int end = in.getInt() + in.position();
-            boolean isNumbered = in.get() % 2 == 1;
-            long session = isNumbered ? in.getLong() : 0;
-            long sequence = isNumbered ? in.getLong() : 0;
-            long seen = isNumbered ? in.getLong() : 0;
-            byte[] text = new byte[end - in.position()];
-            in.get(text);
-            commands.add(new Command(new String(text, StandardCharsets.UTF_8), session, sequence, seen));
-        }
-        return commands;
+        return CommandFrames.split(ByteBuffer.wrap(batch)).stream()
+                .map(CommandFrames::readCommand)
+                .map(frame -> {
+                    String text = StandardCharsets.UTF_8.decode(frame.bytes()).toString();
+                    return frame.position()
+                            .map(at -> new Command(text, at.session(), at.sequence(), at.seen()))
+                            .orElse(Command.of(text));
+                })
+                .toList();
     }
 
     private static byte[] frames(List<Response> responses) {
@@ -414,7 +441,9 @@ public final class FakeNode implements AutoCloseable {
     private static void writeFrame(Response response, DataOutputStream out) throws IOException {
         JsonObject json = JsonParser.parseString(response.body()).getAsJsonObject();
         if (response.status() == 200) {
-            byte[] result = json.get("result").getAsString().getBytes(StandardCharsets.UTF_8);
+            String text = json.get("result").getAsString();
+            byte[] result =
+                    json.has("isBase64") ? Base64.getDecoder().decode(text) : text.getBytes(StandardCharsets.UTF_8);
             out.writeInt(17 + result.length);
             out.writeByte(json.has("replayed") ? 1 : 0);
             out.writeLong(json.get("index").getAsLong());
@@ -447,7 +476,7 @@ public final class FakeNode implements AutoCloseable {
                             + "}");
         }
         Response status = new Response(200, json + "]}");
-        return on("/api/v1/status", status).on("/api/v1/cluster", status);
+        return on("/api/v1/status", status).on(CLUSTER, status.ofDisks(DISK));
     }
 
     /** Reads a body as text, which for a batch has a letter for each byte. */
@@ -460,7 +489,11 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private void note(HttpExchange exchange, String pathAndQuery, String body) {
-        received.add(new Received(exchange.getRequestMethod(), pathAndQuery, body));
+        note(exchange, new Received(exchange.getRequestMethod(), pathAndQuery, body));
+    }
+
+    private void note(HttpExchange exchange, Received request) {
+        received.add(request);
         connections.add(exchange.getRemoteAddress().getPort());
         String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
         if (key != null) {

@@ -82,7 +82,7 @@ class ImportWriterTest {
                         writer.add(new ImportEntry(Content.of(key), Content.of(value), ttl, false, false));
                     }
                     writer.finish();
-                    store.inspect(() -> check.accept(file, tally.result(false)));
+                    store.inspect(() -> check.accept(file, tally.result()));
                 })
                 .as("replay it with -Dtest=ImportWriterTest -Draft.first=%d", seed)
                 .doesNotThrowAnyException());

@@ -23,11 +23,11 @@ class PermitsTest {
     private static final Duration TTL_OF_PERMITS = Duration.ofSeconds(15);
     private static final String LOCKS = "/api/v1/locks";
     private static final String TXN = "/api/v1/txn";
-    private static final String WATCH = "/api/v1/watch";
+    private static final String WATCH = "/api/v1/subscriptions";
     private static final String OTHER = "reports/held-by/00000000000000000007";
     private static final Response MOVED = new Response(200, "{\"success\":true,\"results\":[],\"index\":50}");
 
-    private final BlockingQueue<String> events = new LinkedBlockingQueue<>(List.of("id: 7\n\n"));
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>(List.of(WatchTest.begun(7)));
     private final FakeNode node = new FakeNode()
             .on("/api/v1/leases", new Response(200, "{\"lease\":\"x\",\"index\":4}"))
             .on(LOCKS, new Response(200, "{\"held\":true,\"token\":41}"))
@@ -116,7 +116,7 @@ class PermitsTest {
 
     @Test
     void a_waiter_gets_the_permit_that_a_holder_releases_and_stops_watching() {
-        events.add("id: 60\ndata: {\"index\":60,\"changes\":[{\"key\":\"" + OTHER + "\",\"deleted\":true}]}\n\n");
+        events.add("data: {\"watch\":1,\"index\":60,\"changes\":[{\"key\":\"" + OTHER + "\",\"deleted\":true}]}\n\n");
 
         assertThat(acquireLater(1)).succeedsWithin(WAIT).matches(Permit::isHeld);
 

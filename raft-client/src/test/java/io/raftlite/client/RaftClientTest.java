@@ -329,9 +329,7 @@ class RaftClientTest {
     private static Throwable failure(FakeNode.Response response) {
         try (FakeNode node = new FakeNode().on("/submit", response);
                 RaftClient client = client(node.url())) {
-            return client.submit("SET x=1")
-                    .handle((done, failure) -> failure.getCause())
-                    .join();
+            return client.submit("SET x=1").handle((done, failure) -> failure).join();
         }
     }
 
@@ -369,7 +367,7 @@ class RaftClientTest {
 
         try (RaftClient client = client(first.url())) {
             assertThat(client.scan("a/", "a b", 1).join())
-                    .isEqualTo(new KeyPage(List.of(new KeyPage.Item("a/1", "v", 3)), Optional.of("a/1")));
+                    .isEqualTo(new KeyPage(List.of(new KeyPage.Item("a/1", "v", 3, false)), Optional.of("a/1")));
         }
 
         assertThat(first.received("/api/v1/kv"))

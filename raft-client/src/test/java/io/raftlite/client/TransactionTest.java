@@ -28,10 +28,13 @@ class TransactionTest {
 
     private final FakeNode node = new FakeNode();
     private final RaftClient client = FakeNode.connect(node.url());
+    private final RaftClient sessionless =
+            FakeNode.settings(node.url()).sessions(false).build();
 
     @AfterEach
     void close() {
         client.close();
+        sessionless.close();
         node.close();
     }
 
@@ -50,7 +53,8 @@ class TransactionTest {
     void all_conditions_and_steps_are_sent_in_one_request() {
         node.on(PATH, DONE);
 
-        TransactionResult result = client.transaction()
+        TransactionResult result = sessionless
+                .transaction()
                 .ifValue("a", "100")
                 .ifAbsent("b")
                 .ifVersion("c", 17)
@@ -124,16 +128,11 @@ class TransactionTest {
 
     @Test
     void a_frame_that_may_have_been_applied_does_not_fall_back_to_a_key() {
-        node.on(
-                        BATCH,
-                        broken(),
-                        FakeNode.each(FakeNode.unknownFrame()),
-                        problem(403, "forbidden", "not-applied", false))
-                .on(PATH, DONE);
+        node.on(BATCH, broken(), FakeNode.each(FakeNode.noSessionLeft())).on(PATH, DONE);
 
         assertThatThrownBy(client.transaction().set("a", "1").submit()::join)
                 .hasCauseInstanceOf(RaftClientException.OutcomeUnknown.class);
-        assertThat(node.received(BATCH)).hasSize(3);
+        assertThat(node.received(BATCH)).hasSize(2);
         assertThat(node.received(PATH)).isEmpty();
     }
 
@@ -159,6 +158,8 @@ class TransactionTest {
                         false,
                         List.of(),
                         List.of(new KeyState("a", Optional.of("90"), 30), new KeyState("b", Optional.empty(), 0)),
+                        0,
+                        0,
                         0));
     }
 
@@ -166,7 +167,8 @@ class TransactionTest {
     void a_repeated_transaction_has_the_same_idempotency_key() {
         node.on(PATH, broken(), DONE);
 
-        assertThat(client.transaction().set("a", "1").submit().join().isDone()).isTrue();
+        assertThat(sessionless.transaction().set("a", "1").submit().join().isDone())
+                .isTrue();
 
         assertThat(node.keys()).hasSize(2);
         assertThat(node.keys().get(0)).isEqualTo(node.keys().get(1));

@@ -131,15 +131,4 @@ class TypedCallsTest {
 
         assertThat(commands()).containsExactly("{\"command\":\"SET x=a\"}");
     }
-
-    @Test
-    void a_listing_that_does_not_repeat_its_option_is_refused() {
-        node.on("/api/v1/kv", new FakeNode.Response(200, "{\"items\":[],\"next\":null}"));
-
-        List<CompletableFuture<?>> calls =
-                List.of(client.scan("a/", "", 9, ScanOption.CHILDREN), client.count("a/"), client.ttl("a"));
-
-        assertThat(calls)
-                .allSatisfy(call -> assertThatThrownBy(call::join).hasMessageContaining("a release before 1.6"));
-    }
 }

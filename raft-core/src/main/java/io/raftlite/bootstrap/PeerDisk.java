@@ -6,7 +6,7 @@ import io.raftlite.EntryId;
  * What the response of a member shows of its disk.
  *
  * @param recoveries how often the log on that disk was recovered from a lost majority
- * @param isPending whether the last recovery has had no leader yet. It can still be withdrawn, so it binds nobody; but a drill of release 1.7 may get
+ * @param isPending whether the last recovery has had no leader yet. It can still be withdrawn, so it binds nobody; but an unmarked drill may get
  *     its leader just while production restarts, so it is overruled already
  * @param bindsAt the {@link BindingProof.Survivor#stamp} of a binding recovery; else {@link EntryId#ZERO}
  */

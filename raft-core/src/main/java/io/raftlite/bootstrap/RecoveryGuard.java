@@ -31,9 +31,8 @@ import java.util.stream.Stream;
  * <p><b>A {@link BindingProof} stops every member that learns of it,</b> and the members forward it. Only an operator outranks it. That is
  * why the proof is no {@link io.raftlite.Outdated}, which would be final.
  *
- * <p><b>Any other recovery may be a drill:</b> one of release 1.7, of a driver, or at another address. Its proof stops only a member that
- * has known no leader since its start. One that has a leader <em>overrules</em> it, and says so in its requests. Members of 1.7 know only
- * this kind, so the {@link KnownRecovery} also mirrors a binding proof for them.
+ * <p><b>Any other recovery may be a drill:</b> one that release 1.7 has stored, one of a driver, or at another address. Its proof stops only a member that
+ * has known no leader since its start. One that has a leader <em>overrules</em> it, and says so in its requests. The {@link KnownRecovery} also mirrors a binding proof.
  */
 public final class RecoveryGuard {
 

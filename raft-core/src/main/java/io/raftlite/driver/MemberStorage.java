@@ -65,7 +65,11 @@ public interface MemberStorage extends Closeable {
         return FileChecks.NONE;
     }
 
-    /** Returns the storage of a member in memory, whose incarnation follows from a random number. For this library only. */
+    /**
+     * Returns the storage of a member in memory, whose incarnation follows from a random number. For this library only.
+     *
+     * @hidden
+     */
     static MemberStorage inMemory(long random, Configuration initial, MemoryStorage log) {
         return new MemoryMember(random, initial, log);
     }
@@ -84,23 +88,43 @@ public interface MemberStorage extends Closeable {
     /** Stores or deletes the proof that this data is outdated, durably. A storage that does not keep it must see it again after each start. */
     default void storeOutdated(Optional<Outdated> proof) throws IOException {}
 
-    /** For this library only: returns what {@link #storeKnownRecovery} has stored last. */
+    /**
+     * For this library only: returns what {@link #storeKnownRecovery} has stored last.
+     *
+     * @hidden
+     */
     default Optional<KnownRecovery> knownRecovery() {
         return Optional.empty();
     }
 
-    /** For this library only: stores or deletes the record of a recovery that has left this data out, durably. */
+    /**
+     * For this library only: stores or deletes the record of a recovery that has left this data out, durably.
+     *
+     * @hidden
+     */
     default void storeKnownRecovery(Optional<KnownRecovery> recovery) throws IOException {}
 
-    /** For this library only: returns what {@link #storeBindingProof} has stored last under the present cluster id. */
+    /**
+     * For this library only: returns what {@link #storeBindingProof} has stored last under the present cluster id.
+     *
+     * @hidden
+     */
     default BindingProof bindingProof() {
         return BindingProof.NONE;
     }
 
-    /** For this library only: stores the proof of a binding recovery durably. */
+    /**
+     * For this library only: stores the proof of a binding recovery durably.
+     *
+     * @hidden
+     */
     default void storeBindingProof(BindingProof proof) throws IOException {}
 
-    /** For this library only: returns where the schema and the checksum of results are kept. Without them, no changed program is noticed. */
+    /**
+     * For this library only: returns where the schema and the checksum of results are kept. Without them, no changed program is noticed.
+     *
+     * @hidden
+     */
     default Optional<ProgramStore> programStore() {
         return Optional.empty();
     }

@@ -33,7 +33,11 @@ public interface MemberTransport extends Transport, Closeable {
     @Override
     default void close() throws IOException {}
 
-    /** For this library only: returns what asks the members whether they were recovered. */
+    /**
+     * For this library only: returns what asks the members whether they were recovered.
+     *
+     * @hidden
+     */
     default Optional<DiskProbe> diskProbe() {
         return Optional.empty();
     }

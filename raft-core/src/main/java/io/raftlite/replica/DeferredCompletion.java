@@ -3,6 +3,8 @@ package io.raftlite.replica;
 /**
  * A future that chooses the thread of its callbacks itself, so that they cannot delay the other futures of a batch. A replica hands it its
  * completion in place of {@link Replica.Workers#completer}. For this library only.
+ *
+ * @hidden
  */
 public interface DeferredCompletion {
 

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * The command that has last replaced the whole state with a backup. The stored result of an earlier command may describe an effect
  * that is gone, so a repetition of that command is refused.
  *
- * <p>It is not applied again: the backup may have its effect, and members of earlier releases would not apply it. So this changes
+ * <p>It is not applied again: the backup may have its effect. So this changes
  * only responses, never the state.
  *
  * <p>A backup of the same log has the effects of the commands after {@code keptAfter}, up to {@code keptUpTo}. These keep their results.

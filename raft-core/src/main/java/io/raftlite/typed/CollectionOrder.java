@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the sets or maps at one position of a type order their elements after they were read.
  *
- * <p>The bytes have the order of the elements, but not the rule for later ones: release 1.1 could not read a mark for it, and
+ * <p>The bytes have the order of the elements, but not the rule for later ones: the format has no mark for it, and
  * a comparator has no bytes. So the rule comes from the declared type, or from the <em>prototype</em>: the collection at this
  * position in the state of a new machine. Without either, later elements go to the end.
  */

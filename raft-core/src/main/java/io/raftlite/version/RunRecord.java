@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param owner the cluster id and the incarnation; a recovery changes the former, and may replace entries
  * @param latest the latest version of the program; 0 if it declares none
- * @param state follows the same commands as the results. It comes last in the bytes, where release 1.6 ignores it
+ * @param state follows the same commands as the results
  */
 public record RunRecord(String owner, int latest, boolean hasRisen, Results results, Optional<StateDigest> state) {
     /** The {@link ResultChecksum} at the index of a snapshot, from which a replay may begin. */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The first bytes in the content of a replica's snapshot. Releases before 1.6 halt at the formats with a version.
+ * The first bytes in the content of a replica's snapshot.
  *
  * <pre>
  *   u8    format: 1 with the state, 2 with a reference to a database; 3 and 4 for the same after a rise

@@ -15,7 +15,7 @@ public interface VersionPoll {
      * @param existing the version that it gives to data before the first rise
      */
     record Known(int existing, int latest) {
-        /** Stands for a program that declares no versions, or a library before 1.6. */
+        /** Stands for a program that declares no versions. */
         public static final Known NOTHING = new Known(0, 0);
     }
 

@@ -10,7 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
-/** Decodes what a {@link BodyWriter} has encoded. The input is not trusted. Not thread-safe. */
+/**
+ * Decodes what a {@link BodyWriter} has encoded. The input is not trusted. Not thread-safe.
+ *
+ * @hidden
+ */
 public final class BodyReader {
 
     private final CRC32C crc = new CRC32C();

@@ -10,6 +10,8 @@ import java.util.zip.CRC32C;
 /**
  * Encodes the body of a message: all of it except the parts of its envelope that never change on a connection. It is for transports
  * that send those once; all others use {@link MessageCodec}. Not thread-safe.
+ *
+ * @hidden
  */
 public final class BodyWriter {
 

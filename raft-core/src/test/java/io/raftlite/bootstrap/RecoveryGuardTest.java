@@ -9,6 +9,7 @@ import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,8 @@ class RecoveryGuardTest {
     }
 
     private Status status(NodeId leader) {
-        return new Status(
+        return Values.of(
+                Status.class,
                 A,
                 Status.RoleName.FOLLOWER,
                 1,

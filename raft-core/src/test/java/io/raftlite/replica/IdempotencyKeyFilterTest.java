@@ -169,22 +169,6 @@ class IdempotencyKeyFilterTest {
     }
 
     @Test
-    void only_the_first_leader_of_a_cluster_knows_who_has_written_to_the_log() {
-        TestReplica one = new TestReplica(config().build(), fresh("A", "B"), new MemoryStorage());
-        one.elect();
-        assertThat(one.replica.isFounder()).isFalse();
-        one.acceptAppends();
-        assertThat(one.replica.isFounder()).isTrue();
-
-        one.receive(new Message.Heartbeat(one.from(TestReplica.B, 9), 2, 0, 0));
-        assertThat(one.replica.isFounder()).isFalse();
-        one.elect();
-        one.acceptAppends();
-
-        assertThat(one.replica.isFounder()).isFalse();
-    }
-
-    @Test
     void a_command_that_waits_for_its_outcome_is_completed_when_the_replica_stops() {
         var unused = alone.submit(new Origin.Keyed("k"), "k");
         CompletableFuture<Applied> again = alone.submit(new Origin.Keyed("k"), "k");

@@ -64,9 +64,8 @@ class RecentKeysTest {
     }
 
     @Test
-    void a_snapshot_has_all_keys_and_says_that_some_belonged_to_a_client() throws IOException {
+    void a_snapshot_has_all_keys() throws IOException {
         addMany();
-        recent.noteOwned();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new Sessions().capture().writeTo(new DataOutputStream(out), recent);
 
@@ -75,7 +74,6 @@ class RecentKeysTest {
                 new DataInputStream(new ByteArrayInputStream(out.toByteArray())), read, SessionMemory.UNLIMITED);
 
         assertThat(read.size()).isEqualTo(MANY);
-        assertThat(read.hasOwned()).isTrue();
         for (int i = 0; i < MANY; i++) {
             assertThat(read.has(key(i))).isTrue();
         }

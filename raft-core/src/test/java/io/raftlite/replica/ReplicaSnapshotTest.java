@@ -19,7 +19,6 @@ import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -206,35 +205,6 @@ class ReplicaSnapshotTest {
 
         IdempotencyKeyFilterTest.assertSeen(again);
         assertThat(after.commands()).containsOnlyOnce("k");
-    }
-
-    @Test
-    void who_sends_a_command_is_repeated_when_the_snapshot_was_read() {
-        TestReplica before = TestReplica.leader(config().build(), storage);
-        Origin.Keyed key = new Origin.Keyed("k");
-        before.submit(key.ownedBy(1), "a");
-        before.run();
-        before.takeSnapshot();
-        SnapshotMeta base = new SnapshotMeta(new EntryId(2, 1), 0, 0, configuration("A"));
-        RecoveredState state = new RecoveredState(new HardState(1, A), 2, base, List.of(), List.of(), 2, List.of());
-        TestReplica after = new TestReplica(config().build(), state, compacted(2));
-        after.replica.campaign();
-        after.runLoop();
-        assertThat(after.replica.hasOwnedKeys()).isFalse();
-
-        List<Boolean> asked = new ArrayList<>();
-        CompletableFuture<Applied> result = new CompletableFuture<>();
-        after.replica.submit(
-                TestReplica.bytes("b"),
-                () -> {
-                    asked.add(after.replica.hasOwnedKeys());
-                    return new Sender(key.ownedBy(2), key, 2);
-                },
-                result);
-        after.run();
-
-        assertThat(result).isCompleted();
-        assertThat(asked).containsExactly(false, true);
     }
 
     private static Applied replayed(Applied first) {

@@ -99,7 +99,7 @@ final class TestReplica {
 
     CompletableFuture<Applied> submitIn(long term, String command) {
         CompletableFuture<Applied> result = new CompletableFuture<>();
-        replica.submitIn(term, bytes(command), new Origin.Anonymous(), result);
+        replica.submitIf(term, () -> true, bytes(command), new Origin.Anonymous(), result);
         return result;
     }
 

@@ -20,8 +20,7 @@ public class FirstHotel extends TypedMachine<FirstHotel.Command, Integer, List<F
     }
 
     protected List<Stay> state() {
-        // This release also runs on Raft Lite 1.5, which takes no copy itself.
-        return List.copyOf(stays);
+        return stays;
     }
 
     protected void restore(List<Stay> state) {

@@ -37,7 +37,11 @@ public final class Leadership {
     private final ReplicaCalls calls;
     private final BooleanSupplier isOver;
 
-    /** For this library only. */
+    /**
+     * For this library only.
+     *
+     * @hidden
+     */
     public Leadership(long term, ReplicaCalls calls, BooleanSupplier isOver) {
         this.isOver = isOver;
         this.term = term;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.http.Links;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
@@ -127,7 +126,7 @@ class CaRotationTest {
 
     @Test
     void only_the_connections_of_clients_of_the_old_ca_are_closed() throws Exception {
-        try (RaftNode node = KeyValueNode.start(config());
+        try (RaftNode node = RaftNode.start(config());
                 Socket idle = connect(certificate("idle", OLD));
                 Socket watch = connect(certificate("watch", OLD));
                 Socket renewed = connect(certificate("renewed", NEW));
@@ -150,7 +149,7 @@ class CaRotationTest {
     @Test
     @Tag("long")
     void the_connections_of_a_client_end_with_its_certificate_also_if_they_resume_a_session() throws Exception {
-        try (RaftNode node = KeyValueNode.start(config());
+        try (RaftNode node = RaftNode.start(config());
                 Socket other = connect(certificate("other", NEW))) {
             node.ready().join();
             assertThat(get(other, "/livez", "")).contains("HTTP/1.1 200");
@@ -175,7 +174,7 @@ class CaRotationTest {
 
     @Test
     void the_link_of_a_plain_node_of_the_old_ca_is_closed() throws Exception {
-        try (RaftNode node = KeyValueNode.start(config("B"));
+        try (RaftNode node = RaftNode.start(config("B"));
                 Socket link = connect(certificate("B", OLD))) {
             assertThat(get(link, Links.PATHS.get(0), "Connection: upgrade\r\nUpgrade: raft-lite\r\n"))
                     .contains("HTTP/1.1 101");
@@ -201,7 +200,7 @@ class CaRotationTest {
 
     @Test
     void a_connection_to_a_member_of_the_old_ca_is_closed() throws Exception {
-        try (RaftNode node = KeyValueNode.start(config());
+        try (RaftNode node = RaftNode.start(config());
                 ServerSocket member = (SSLServerSocket) context(certificate("B", OLD))
                         .getServerSocketFactory()
                         .createServerSocket(0, 1, InetAddress.getByName("localhost"))) {

@@ -68,7 +68,8 @@ class GroupRestoreAccessTest {
                 Files.writeString(directory.resolve("ca.pem"), CA.certificatePem()),
                 Optional.empty(),
                 false,
-                false);
+                false,
+                List.of());
         RaftGroups node = RaftGroups.builder(NodeConfig.builder("shop", "A", Map.of("A", address))
                         .listen("127.0.0.1", port)
                         .tls(tls)

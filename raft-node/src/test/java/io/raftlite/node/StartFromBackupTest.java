@@ -11,8 +11,8 @@ import io.raftlite.node.backup.InitialBackup;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.GroupEntry;
-import io.raftlite.node.kv.Listing;
-import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.Page;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
@@ -155,9 +155,9 @@ class StartFromBackupTest {
         }
 
         try (RaftNode node = RaftNode.start(alone("new").restore(file).build())) {
-            Applied keys = node.read(Query.list("", "", 10)).get(1, MINUTES);
-            assertThat(Listing.decode(keys.result()).items())
-                    .extracting(Listing.Item::key)
+            Applied keys = node.read(new Scan("", "", 10, Set.of()).encoded()).get(1, MINUTES);
+            assertThat(Page.decode(keys.result()).items())
+                    .extracting(Page.Item::key)
                     .containsExactly("x");
         }
     }

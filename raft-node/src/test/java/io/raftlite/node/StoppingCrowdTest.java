@@ -3,7 +3,6 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.Forwarding;
 import java.io.IOException;
@@ -99,8 +98,9 @@ class StoppingCrowdTest {
                 Files.writeString(directory.resolve(id + "-ca.pem"), authority.certificatePem()),
                 Optional.empty(),
                 false,
-                false);
-        return KeyValueNode.start(NodeConfig.builder("crowd", id, members)
+                false,
+                List.of());
+        return RaftNode.start(NodeConfig.builder("crowd", id, members)
                 .tls(tls)
                 .drain(drain)
                 .inMemory()

@@ -14,7 +14,6 @@ import io.raftlite.NodeId;
 import io.raftlite.http.Security;
 import io.raftlite.http.codec.WireHeaders;
 import io.raftlite.node.route.AccessDeniedLog;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
@@ -94,7 +93,7 @@ class TlsNodeTest {
     }
 
     private RaftNode start(boolean isTransition, boolean requiresClients) throws NodeException {
-        return KeyValueNode.start(config(isTransition, requiresClients).build());
+        return RaftNode.start(config(isTransition, requiresClients).build());
     }
 
     private NodeConfig.Builder config(boolean isTransition, boolean requiresClients) {
@@ -112,7 +111,8 @@ class TlsNodeTest {
                         directory.resolve("ca.pem"),
                         Optional.empty(),
                         isTransition,
-                        requiresClients))
+                        requiresClients,
+                        List.of()))
                 .listen("127.0.0.1", port)
                 .inMemory();
     }
@@ -294,11 +294,11 @@ class TlsNodeTest {
                 "A", URI.create("https://localhost:" + port), "B", URI.create("https://localhost:" + FreePorts.next()));
         TlsConfig files = config(false, false).build().settings().tls().orElseThrow();
 
-        try (RaftNode one = KeyValueNode.start(NodeConfig.builder("tls", "A", members)
+        try (RaftNode one = RaftNode.start(NodeConfig.builder("tls", "A", members)
                         .tls(files)
                         .inMemory()
                         .build());
-                RaftNode other = KeyValueNode.start(NodeConfig.builder("tls", "B", members)
+                RaftNode other = RaftNode.start(NodeConfig.builder("tls", "B", members)
                         .tls(installed(certificate("B", "localhost").build()))
                         .inMemory()
                         .build())) {
@@ -326,7 +326,7 @@ class TlsNodeTest {
                         false,
                         false,
                         List.of("a", "*.raft.example.org")));
-        try (RaftNode node = KeyValueNode.start(config.build())) {
+        try (RaftNode node = RaftNode.start(config.build())) {
             assertThat(speakAs("B", node, certificate("web", B).build()))
                     .isEqualTo("403 the sender's certificate (CN=web) has no name in --tls-members");
             assertThat(speakAs(
@@ -335,7 +335,7 @@ class TlsNodeTest {
         }
 
         install(certificate("web", "localhost").build());
-        assertThatThrownBy(() -> KeyValueNode.start(config.build()))
+        assertThatThrownBy(() -> RaftNode.start(config.build()))
                 .hasMessageContaining("has none of the names for members, a, *.raft.example.org");
     }
 
@@ -432,8 +432,7 @@ class TlsNodeTest {
     @Test
     void a_certificate_gives_the_rights_of_its_line_and_none_without_one() throws Exception {
         Path tokens = Files.writeString(directory.resolve("tokens"), "ci read app/ cert:ci\n");
-        try (RaftNode node =
-                KeyValueNode.start(config(false, false).tokens(tokens).build())) {
+        try (RaftNode node = RaftNode.start(config(false, false).tokens(tokens).build())) {
             OkHttpClient ci = client(certificate("ci").build());
 
             assertThat(get(ci, "/api/v1/status"))
@@ -483,7 +482,7 @@ class TlsNodeTest {
                 .tokens(tokens)
                 .inMemory()
                 .build();
-        try (RaftNode node = KeyValueNode.start(config)) {
+        try (RaftNode node = RaftNode.start(config)) {
             node.ready().join();
 
             for (String path : List.of("/livez", "/readyz", "/readyz?all&skipLeaderless")) {

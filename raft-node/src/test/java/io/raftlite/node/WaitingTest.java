@@ -444,7 +444,7 @@ class WaitingTest {
                 NodeConfig.builder("sums", "A", Map.of("A", address)).inMemory().build(),
                 new Sum(),
                 (own, api) -> exchange -> {
-                    // Release 1.2 ignores the parameters, and lacks the route.
+                    // A proxy that drops the parameters, and hides the route.
                     polls.addAndGet(exchange.getQueryString().contains("wait=") ? 1 : 0);
                     exchange.setQueryString("");
                     exchange.setRelativePath(exchange.getRelativePath().replace("version", "unknown"));

@@ -1,18 +1,22 @@
 package io.raftlite.sim;
 
+import io.raftlite.tls.TextFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks a history file from the command line: {@code java -cp raft-tests.jar io.raftlite.sim.CheckHistory FILE}.
+ * Checks a history file from the command line: {@code java -cp raft-tests.jar:raft-node.jar io.raftlite.sim.CheckHistory FILE}.
  *
  * <p>The exit code is 0 if the history is linearizable, 1 if it is not, 2 if the file cannot be read or is not a
  * history, and 3 if too many operations were open at once for a decision. A violation is explained on standard output;
  * errors go to standard error.
+ *
+ * @hidden
  */
 public final class CheckHistory {
     static final int LINEARIZABLE = 0;
@@ -29,12 +33,13 @@ public final class CheckHistory {
 
     static int run(List<String> arguments, PrintStream out, PrintStream err) {
         if (arguments.size() != 1) {
-            err.println("usage: java -cp raft-tests.jar io.raftlite.sim.CheckHistory FILE");
+            err.println("usage: java -cp raft-tests.jar:raft-node.jar io.raftlite.sim.CheckHistory FILE");
             return BAD_INPUT;
         }
         String file = arguments.get(0);
         try (InputStream in = new FileInputStream(file)) {
-            return verify(HistoryFile.read(TextFile.open(in)), out);
+            return verify(
+                    HistoryFile.read(new StringReader(String.join("\n", TextFiles.lines(in.readAllBytes())))), out);
         } catch (IOException wrong) {
             err.println(file + ": " + wrong.getMessage());
             return BAD_INPUT;

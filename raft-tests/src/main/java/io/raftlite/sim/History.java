@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
  * The operations of concurrent clients on a store, and their results. Each client does one operation at a time.
  *
  * @param operations the operations, in the order of their calls
+ * @hidden
  */
 public record History(List<Operation> operations) {
     /** The reason why operations are not a valid history: one of them, or two that conflict. */

@@ -2,7 +2,11 @@ package io.raftlite.sim;
 
 import java.io.IOException;
 
-/** A file is not a valid history; the message begins with the number of the line, and says why. */
+/**
+ * A file is not a valid history; the message begins with the number of the line, and says why.
+ *
+ * @hidden
+ */
 public final class HistoryException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -4,6 +4,7 @@ import io.raftlite.sim.JsonLine.Kind;
 import io.raftlite.sim.JsonLine.Value;
 import io.raftlite.sim.Operation.Action;
 import io.raftlite.sim.Operation.Outcome;
+import io.raftlite.tls.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
@@ -20,6 +21,8 @@ import java.util.stream.Collectors;
 /**
  * Reads and writes histories as text, with one JSON object per line and operation, in any order. The format is
  * described in {@code raft-node/docs/internals/histories.md}.
+ *
+ * @hidden
  */
 public final class HistoryFile {
     private static final Set<String> FIELDS = new LinkedHashSet<>(
@@ -47,7 +50,7 @@ public final class HistoryFile {
                 continue;
             }
             try {
-                require(TextFile.isText(line), "it is no text in UTF-8; save the file in UTF-8");
+                require(TextFiles.isText(line), "it is no text in UTF-8; save the file in UTF-8");
                 operations.add(new HistoryFile(JsonLine.read(line)).operation());
                 numbers.add(number);
             } catch (IllegalArgumentException wrong) {

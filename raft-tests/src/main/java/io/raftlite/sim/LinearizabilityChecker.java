@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
  * Herlihy, J. Wing: <i>Linearizability: A Correctness Condition for Concurrent Objects</i>, TOPLAS 1990, theorem 1).
  *
  * <p>Deterministic, stateless and thread-safe.
+ *
+ * @hidden
  */
 public final class LinearizabilityChecker {
     private final Optional<String> initial;

@@ -21,6 +21,8 @@ import java.util.Set;
 /**
  * An in-memory disk with the guarantees that Raft needs. Its log is a sequence of atomic records, of which a crash
  * keeps a prefix that includes all synced ones. Each snapshot is stored completely or not at all.
+ *
+ * @hidden
  */
 public final class ModelDisk implements SimDisk {
     private record Stored(SnapshotMeta snapshot, ByteBuffer content, boolean pinned) {}

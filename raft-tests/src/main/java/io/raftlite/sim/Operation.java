@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param output the result: see {@link Action}; empty unless the outcome is {@link Outcome#OK}
  * @param callNanos the time of the call, on one clock for all clients
  * @param returnNanos when the client got the result or gave up; {@link #NEVER} if neither
+ * @hidden
  */
 public record Operation(
         String client,

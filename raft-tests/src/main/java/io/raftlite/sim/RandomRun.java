@@ -19,6 +19,8 @@ import java.util.function.UnaryOperator;
 /**
  * A simulated cluster with random faults and requests, which all follow from one seed. First there are faults, then the
  * cluster must recover and serve requests.
+ *
+ * @hidden
  */
 public final class RandomRun {
     /**

@@ -14,6 +14,8 @@ import java.util.TreeMap;
  *
  * <p>Commands and results are text: {@code set x 5} returns 5, {@code add x 1} the new number, {@code cas x 5 6}
  * returns 1 if it changed the number, else 0, and the query {@code get x} returns the number.
+ *
+ * @hidden
  */
 public final class Registers implements StateMachine {
     private final TreeMap<String, Long> values = new TreeMap<>();

@@ -11,6 +11,8 @@ import java.util.TreeMap;
  * <pre>{@code
  * java -cp … io.raftlite.sim.Replay --seed 7 --html run.html
  * }</pre>
+ *
+ * @hidden
  */
 public final class Replay {
     private static final String USAGE = "usage: io.raftlite.sim.Replay --seed N [--html FILE] [--events N]";

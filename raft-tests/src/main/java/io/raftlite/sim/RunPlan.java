@@ -18,6 +18,8 @@ import java.util.function.UnaryOperator;
  * <p>Each seed first draws which kinds of faults there are, how often they happen, and how long they last: a run with
  * few kinds explores their consequences better than one with all of them (Groce et al.: <i>Swarm Testing</i>, ISSTA
  * 2012).
+ *
+ * @hidden
  */
 public final class RunPlan {
     private static final double[] SHARES = {0.05, 0.1, 0.2, 0.3, 0.5};

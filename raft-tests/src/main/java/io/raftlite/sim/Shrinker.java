@@ -12,6 +12,8 @@ import java.util.function.Function;
  *
  * <p>Every attempt is a complete run, and their number is limited. Faults are left out in halves, then in smaller
  * parts; Zeller, Hildebrandt: <i>Simplifying and Isolating Failure-Inducing Input</i>, IEEE TSE 2002.
+ *
+ * @hidden
  */
 public final class Shrinker {
     /**

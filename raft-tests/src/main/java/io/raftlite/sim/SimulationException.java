@@ -1,6 +1,10 @@
 package io.raftlite.sim;
 
-/** A simulated cluster, or a part of one, violated a guarantee; the message says which, and how to repeat the run. */
+/**
+ * A simulated cluster, or a part of one, violated a guarantee; the message says which, and how to repeat the run.
+ *
+ * @hidden
+ */
 public final class SimulationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,10 @@
 package io.raftlite.sim;
 
-/** The rare protocol situations whose coverage is counted: random runs must reach each of them to test it. */
+/**
+ * The rare protocol situations whose coverage is counted: random runs must reach each of them to test it.
+ *
+ * @hidden
+ */
 public enum Situation {
     /** A majority holds an entry of an earlier term than the leader's, which must not commit it yet. Raft paper, Figure 8. */
     FIGURE_8("an older term's entry at a majority, not committed"),

@@ -11,6 +11,7 @@ import java.util.Optional;
  *     irrelevant
  * @param operations a short invalid part, in the order of the calls; an operation that had not returned when the last
  *     one did has an unknown outcome here
+ * @hidden
  */
 public record Violation(String key, Optional<String> initial, List<Operation> operations) {
     public Violation {

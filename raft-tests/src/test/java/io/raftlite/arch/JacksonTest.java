@@ -27,7 +27,7 @@ class JacksonTest {
 
     static Stream<Record> samples() {
         return Stream.of(
-                new KeyPage.Item("colour", "green", 7),
+                new KeyPage.Item("colour", "green", 7, false),
                 new DataCheck(7, List.of(new DataCheck.Digest("A", "", "no response", true))),
                 Configuration.ofVoters(List.of(new NodeId("A"))));
     }
@@ -41,7 +41,8 @@ class JacksonTest {
 
     @Test
     void the_field_of_a_derived_getter_is_written() throws IOException {
-        assertThat(mapper.writeValueAsString(new KeyPage.Item("app/", "", 0))).contains("\"folder\":true");
+        assertThat(mapper.writeValueAsString(new KeyPage.Item("app/", "", 0, false)))
+                .contains("\"folder\":true");
     }
 
     @ParameterizedTest(name = "{0}")

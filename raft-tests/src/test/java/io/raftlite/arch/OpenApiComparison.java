@@ -14,8 +14,8 @@ import java.util.TreeSet;
 /**
  * Finds the changes of {@code openapi.json} that break clients of a release.
  *
- * <p>Nothing may be removed or renamed, a request may require nothing new, and a response may gain no field, type or value of an enum. The
- * exception is a schema with {@code "x-opt-in": {"FIELD OR VALUE": "NAME"}}. NAME is the new parameter, field of a request, or operation by
+ * <p>Nothing may be removed or renamed, a request may require nothing new, and a response may gain no type or value of an enum. It may gain a field
+ * where the release has {@code "additionalProperties": true}. A further exception is a schema with {@code "x-opt-in": {"FIELD OR VALUE": "NAME"}}. NAME is the new parameter, field of a request, or operation by
  * which a client asks for that.
  */
 final class OpenApiComparison {
@@ -185,7 +185,10 @@ final class OpenApiComparison {
             oldInRequests.addAll(old.keySet());
         }
         old.entrySet().forEach(field -> compareMember(where, field, current, direction));
-        without(current.keySet(), old.keySet()).forEach(name -> noteAddition(where, name, now, direction));
+        if (direction == Direction.REQUEST
+                || texts(before, "additionalProperties").isEmpty()) {
+            without(current.keySet(), old.keySet()).forEach(name -> noteAddition(where, name, now, direction));
+        }
     }
 
     private void noteAddition(String where, String name, JsonObject schema, Direction direction) {

@@ -35,6 +35,10 @@ final class PublicApi {
     private static final Pattern NOT_PROMISED = Pattern.compile("\\b(synchronized|native|transient|volatile) ");
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 
+    /** The records that programs only receive. They may gain components, so only their accessors are promised. */
+    private static final Pattern REPORTS = Pattern.compile(
+            "io\\.raftlite\\.(client\\.(?!ReadOptions).*|Status\\$Peer|http\\.PeerStatus|replica\\.VersionStatus|sim\\..*Report)");
+
     private final SortedSet<String> lines = new TreeSet<>();
 
     private PublicApi() {}
@@ -103,7 +107,9 @@ final class PublicApi {
                 + list(" of ", Stream.of(type.getTypeParameters()), PublicApi::bounded)
                 + list(" extends ", Stream.ofNullable(type.getGenericSuperclass()), Type::getTypeName)
                 + (type.isSealed() ? list(" permits ", subclasses(type), Function.identity()) : "")
-                + (type.isRecord() ? list(" with ", Stream.of(type.getRecordComponents()), PublicApi::component) : "")
+                + (type.isRecord() && !mayGrow(type)
+                        ? list(" with ", Stream.of(type.getRecordComponents()), PublicApi::component)
+                        : "")
                 + list(" with ", Stream.of(type.getFields()).filter(Field::isEnumConstant), Field::getName);
     }
 
@@ -136,7 +142,8 @@ final class PublicApi {
         Stream.<Executable>concat(
                         Stream.of(declaring.getDeclaredMethods())
                                 .filter(method -> !OF_EVERY_OBJECT.contains(method.getName())),
-                        Stream.of(declaring.getDeclaredConstructors()).filter(constructor -> type == declaring))
+                        Stream.of(declaring.getDeclaredConstructors())
+                                .filter(constructor -> type == declaring && !mayGrow(type)))
                 .filter(PublicApi::isPromised)
                 .forEach(member -> add(type, declaring, member.toGenericString()));
         Stream.of(declaring.getGenericInterfaces())
@@ -153,5 +160,9 @@ final class PublicApi {
 
     private static boolean isPromised(Member member) {
         return isAccessible(member.getModifiers()) && !member.isSynthetic();
+    }
+
+    private static boolean mayGrow(Class<?> type) {
+        return type.isRecord() && REPORTS.matcher(type.getName()).matches();
     }
 }

@@ -1,7 +1,5 @@
 package io.raftlite.bench;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftlite.client.Applied;
 import io.raftlite.client.Consistency;
 import io.raftlite.client.KeyChange;
@@ -109,7 +107,6 @@ final class ClientCalls {
                 row("deletePrefix, absent", i -> store.deletePrefix("none/" + i + "/")),
                 row("submit(String)", i -> store.submit(command(i))),
                 row("submit(String), idempotency key", i -> store.submit(command(i), id())),
-                row("submit(byte[])", i -> store.submit(command(i).getBytes(UTF_8))),
                 row("submit(ByteBuffer)", i -> echo.submit(bytes(i))),
                 row("submit(ByteBuffer), idempotency key", i -> echo.submit(bytes(i), id())),
                 row("node.submit, idempotency key", i -> leader.submit(bytes(i), new Origin.Keyed(id()))),

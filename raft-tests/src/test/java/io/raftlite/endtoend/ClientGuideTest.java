@@ -10,7 +10,6 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
@@ -42,7 +41,7 @@ class ClientGuideTest {
                 .inMemory()
                 .build();
 
-        try (RaftNode node = KeyValueNode.start(alone);
+        try (RaftNode node = RaftNode.start(alone);
                 RunningProcess visits = programs.run(programs.names().get(0))) {
             assertThat(visits.awaitExit(RunningProcess.LIMIT)).as(visits.text()).isZero();
             assertThat(visits.lines()).last().isEqualTo("hello, world false 1");

@@ -12,7 +12,6 @@ import io.raftlite.client.Watch;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.time.Duration;
@@ -29,7 +28,7 @@ class ClientOfReplacedClusterTest {
     private final URI address = URI.create("http://localhost:" + FreePorts.next());
 
     private RaftNode start() throws NodeException {
-        RaftNode node = KeyValueNode.start(NodeConfig.builder("replaced", "A", Map.of("A", address))
+        RaftNode node = RaftNode.start(NodeConfig.builder("replaced", "A", Map.of("A", address))
                 .inMemory()
                 .build());
         node.ready().join();

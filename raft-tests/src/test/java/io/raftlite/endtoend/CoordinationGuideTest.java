@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -35,7 +34,7 @@ class CoordinationGuideTest {
         JavaPrograms.compile(shown.stream().map(Readme.Program::source).toList(), directory);
         URI address = URI.create("http://localhost:" + port);
 
-        try (RaftNode node = KeyValueNode.start(NodeConfig.builder("guide", "A", Map.of("A", address))
+        try (RaftNode node = RaftNode.start(NodeConfig.builder("guide", "A", Map.of("A", address))
                 .inMemory()
                 .build())) {
             node.ready().join();

@@ -10,7 +10,6 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.TlsConfig;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -49,7 +48,7 @@ final class HostProgram {
                         TlsConfig.of(certs.resolve(id + ".pem"), certs.resolve(id + ".key"), certs.resolve("ca.pem")));
             }
             try {
-                nodes.add(KeyValueNode.start(config.build()));
+                nodes.add(RaftNode.start(config.build()));
             } catch (NodeException refused) {
                 System.out.println("no node: " + refused.getMessage());
                 RaftClient.connect(members.get(id).toString()).close();

@@ -5,7 +5,6 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.LocalNodes;
 import java.net.URI;
 import java.time.Duration;
@@ -25,7 +24,7 @@ final class LocalCluster implements AutoCloseable {
         for (String name : members.keySet()) {
             nodes.put(
                     name,
-                    KeyValueNode.start(NodeConfig.builder("local", name, members)
+                    RaftNode.start(NodeConfig.builder("local", name, members)
                             .inMemory()
                             .build()));
         }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -59,7 +58,7 @@ class MetricsToolTest {
     void the_metrics_are_named_as_prometheus_recommends() throws Exception {
         URI address = URI.create("http://localhost:" + FreePorts.next());
         Path metrics = directory.resolve("metrics");
-        try (RaftNode node = KeyValueNode.start(NodeConfig.builder("raft", "A", Map.of("A", address))
+        try (RaftNode node = RaftNode.start(NodeConfig.builder("raft", "A", Map.of("A", address))
                 .data(directory.resolve("data"))
                 .build())) {
             node.ready().join();

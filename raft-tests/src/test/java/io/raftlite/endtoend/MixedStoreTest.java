@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
@@ -22,12 +23,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /** Gives random commands to the store of this release and to that of the earlier one. {@code -Draft.first=N} sets the seed. */
 @Tag("mixed")
@@ -85,16 +86,10 @@ class MixedStoreTest {
         }
     }
 
-    static Stream<ReleaseCommit> releases() {
-        return Stream.of(ReleaseCommit.RELEASE_1_5, ReleaseCommit.LAST);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void results_identities_snapshots_and_the_limit_of_a_restore_are_those_of_the_earlier_release(ReleaseCommit release)
-            throws Exception {
+    @Test
+    void results_identities_snapshots_and_the_limit_of_a_restore_are_those_of_the_earlier_release() throws Exception {
         System.out.println("seed " + SEED);
-        URL[] jar = {EarlierVersion.build(release).nodeJar().toUri().toURL()};
+        URL[] jar = {EarlierVersion.build(ReleaseCommit.LAST).nodeJar().toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
             Store earlier = Store.of(loader);
             Store current = Store.of(getClass().getClassLoader());
@@ -108,7 +103,8 @@ class MixedStoreTest {
                                 .identity(new ApplyContext(index, index, 3), command.duplicate()))
                         .as("identity %d", index)
                         .isEqualTo(earlier.call("identity", command.duplicate()));
-                ByteBuffer query = random.nextInt(4) > 0 ? Query.get(key()) : Query.list(part(), key(), 5);
+                ByteBuffer query =
+                        random.nextInt(4) > 0 ? Query.get(key()) : new Scan(part(), key(), 5, Set.of()).encoded();
                 assertThat(current.call("query", query.duplicate())).isEqualTo(earlier.call("query", query));
                 if (index % 1_000 == 0) {
                     byte[] snapshot = earlier.snapshot();

@@ -5,10 +5,6 @@ import org.junit.jupiter.api.Assumptions;
 
 /** A release in the git history, where no later commit can edit what it has promised. */
 public record ReleaseCommit(String hash) {
-    /** The last release whose members have no replicated version. */
-    public static final ReleaseCommit RELEASE_1_5 = new ReleaseCommit("dfd84db6");
-
-    public static final ReleaseCommit RELEASE_1_6 = new ReleaseCommit("d2a57c65");
 
     public static final ReleaseCommit RELEASE_1_10 = new ReleaseCommit("084aca1d7");
 

@@ -259,7 +259,7 @@ class TypedMachineTest {
 
         byte[] expected = MessageDigest.getInstance("SHA-256").digest(canonical.toByteArray());
 
-        assertThat(node.digest(index).join()).contains(HexFormat.of().formatHex(expected));
+        assertThat(node.served().digest(index).join()).contains(HexFormat.of().formatHex(expected));
     }
 
     @Test

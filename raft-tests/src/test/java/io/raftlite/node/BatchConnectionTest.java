@@ -241,7 +241,8 @@ class BatchConnectionTest {
                 Files.writeString(directory.resolve("ca.pem"), authority.certificatePem()),
                 Optional.empty(),
                 false,
-                false));
+                false,
+                List.of()));
     }
 
     @ParameterizedTest

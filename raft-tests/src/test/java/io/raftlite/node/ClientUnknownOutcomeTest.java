@@ -12,7 +12,6 @@ import io.raftlite.http.CallHandler;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.CallReader;
 import io.raftlite.node.calls.CallWriter;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
@@ -63,7 +62,7 @@ class ClientUnknownOutcomeTest {
                 .inMemory()
                 .electionTimeout(Duration.ofSeconds(20))
                 .build();
-        follower = KeyValueNode.start(config);
+        follower = RaftNode.start(config);
         HttpRequest heartbeat = HttpRequest.newBuilder(
                         URI.create(follower.config().advertise() + "/append_entries"))
                 .header("X-Raft-Cluster", follower.served().report().cluster())

@@ -11,7 +11,6 @@ import io.raftlite.node.backup.Notes;
 import io.raftlite.node.backup.RestoreProtocol;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.StoreTransaction;
@@ -158,7 +157,7 @@ class NodeBackupTest {
     @Test
     void a_backup_of_the_store_is_the_same_for_the_node_and_for_clients() throws Exception {
         Map<String, URI> members = members(1);
-        start(members, "A", KeyValueNode::start);
+        start(members, "A", RaftNode::start);
         RaftNode node = leader();
         write(node, "SET a=1");
         Path own = directory.resolve("own");
@@ -191,7 +190,7 @@ class NodeBackupTest {
     void a_restore_at_any_member_leaves_keys_that_expire_while_another_member_is_down() throws Exception {
         Map<String, URI> members = members(3);
         for (String id : members.keySet()) {
-            start(members, id, KeyValueNode::start);
+            start(members, id, RaftNode::start);
         }
         RaftNode leader = leader();
         write(leader, "SET a=1");

@@ -11,7 +11,6 @@ import io.raftlite.client.recipes.Registration;
 import io.raftlite.client.recipes.Semaphore;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.route.AccessRights;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;
@@ -38,7 +37,7 @@ class SessionQuotaTest {
                         TokenLine.of(rights, token, Optional.empty()).text() + "\n"))
                 .data(directory.resolve("A"))
                 .build();
-        try (RaftNode node = KeyValueNode.start(config);
+        try (RaftNode node = RaftNode.start(config);
                 RaftClient client = RaftClient.builder()
                         .endpoints(List.of(address))
                         .token(token)

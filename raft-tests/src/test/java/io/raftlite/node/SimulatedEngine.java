@@ -50,6 +50,7 @@ import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.SnapshotFetcher;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.version.ProgramGuard;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -154,7 +155,8 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
                         parts.fetcher,
                         bootstrap,
                         new Replica.Options(LogLimit.NONE, Optional.empty())),
-                new MemberAssembly.Threads(loop, counted, applier, clock));
+                new MemberAssembly.Threads(loop, counted, applier, clock),
+                ProgramGuard.Start.unrecorded(MemberAssembly.programOf(parts.machine, false), 1));
         transport.reportTo(bootstrap);
         this.watch = new StatusMonitor(member.replica().status(), background);
         Duration electionTimeout = config.electionTimeout();

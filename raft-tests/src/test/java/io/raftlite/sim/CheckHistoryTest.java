@@ -75,7 +75,7 @@ class CheckHistoryTest {
         String history =
                 "{\"client\":1,\"operation\":\"delete\",\"key\":\"größe\",\"call\":1,\"outcome\":\"unknown\"} \r\n\r\n";
         Path file = directory.resolve("history");
-        for (String beginning : List.of("", "\ufeff")) {
+        for (String beginning : encoding.equals("UTF-8") ? List.of("", "\ufeff") : List.of("\ufeff")) {
             Files.write(file, (beginning + history).getBytes(Charset.forName(encoding)));
 
             assertThat(check(List.of(file.toString())))

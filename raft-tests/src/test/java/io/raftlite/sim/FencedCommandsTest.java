@@ -60,7 +60,8 @@ class FencedCommandsTest {
     private static void submit(SimServer server, long term) {
         CompletableFuture<Applied> result = new CompletableFuture<>();
         server.perform(
-                replica -> replica.submitIn(term, WordListMachine.bytes("" + term), new Origin.Anonymous(), result),
+                replica -> replica.submitIf(
+                        term, () -> true, WordListMachine.bytes("" + term), new Origin.Anonymous(), result),
                 () -> server + " submits in term " + term,
                 term);
     }

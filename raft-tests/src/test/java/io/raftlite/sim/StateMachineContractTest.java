@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -183,7 +185,7 @@ class StateMachineContractTest {
                 })
                 .queries(random -> random.happens(0.5)
                         ? Query.get("k" + random.between(1, 4))
-                        : Query.list("k", "", (int) random.between(1, 3)))
+                        : new Scan("k", "", (int) random.between(1, 3), Set.of()).encoded())
                 .check();
     }
 

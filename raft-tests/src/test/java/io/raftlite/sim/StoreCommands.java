@@ -139,12 +139,7 @@ final class StoreCommands {
             case 0 -> Step.delete(key(random));
             case 1 -> Step.of(random.happens(0.3) ? Action.GET_BYTES : Action.GET, key(random));
             case 2, 3 -> new Step(Action.APPEND, random.oneOf(PREFIXES), "x", lease, ttlMillis);
-            default -> {
-                String key = key(random);
-                // Query.list refuses binary values, and reads this folder.
-                Content value = key.startsWith("q/") ? Content.of(random.oneOf(VALUES)) : value(random);
-                yield new Step(Action.SET, key, value, lease, ttlMillis);
-            }
+            default -> new Step(Action.SET, key(random), value(random), lease, ttlMillis);
         };
     }
 
@@ -152,7 +147,7 @@ final class StoreCommands {
         String prefix = random.oneOf(PREFIXES);
         return switch ((int) random.between(0, 6)) {
             case 0 -> Query.get(key(random));
-            case 1 -> Query.list(prefix, "", 20);
+            case 1 -> new Scan(prefix, "", 20, Set.of()).encoded();
             case 2 -> Query.place(prefix, StoreTransaction.appendedKey(prefix, random.between(1, 50)));
             case 3 -> Scan.of(key(random)).encoded();
             default -> scan(random).encoded();

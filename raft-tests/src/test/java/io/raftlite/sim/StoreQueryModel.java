@@ -1,6 +1,5 @@
 package io.raftlite.sim;
 
-import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Page;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.Scan;
@@ -18,7 +17,6 @@ import java.util.TreeMap;
 /** Predicts the results of queries from a {@link StoreModel}, at one log time. */
 record StoreQueryModel(StoreModel store, long timeMillis) {
     private static final byte GET = 1;
-    private static final byte LIST = 2;
     private static final byte WAITER = 4;
     private static final byte SCAN = 11;
 
@@ -28,7 +26,6 @@ record StoreQueryModel(StoreModel store, long timeMillis) {
         byte kind = in.get();
         switch (kind) {
             case GET -> require(index, "get", store.get(rest(in)), Reply.decode(result));
-            case LIST -> require(index, "list", list(in.getInt(), text(in), rest(in)), Listing.decode(result));
             case WAITER -> require(index, "waiter", position(text(in), text(in)), Reply.decode(result));
             case SCAN -> {
                 Scan scan = decodeScan(in);
@@ -78,15 +75,6 @@ record StoreQueryModel(StoreModel store, long timeMillis) {
                 : OptionalLong.of(Math.max(0, endMillis - timeMillis));
         Content value = isKeyAlone ? Content.EMPTY : key.value();
         return new Page.Item(new ExportWriter.Item(name, value, left, key.lease() != 0), key.version(), false);
-    }
-
-    private Listing list(int limit, String prefix, String after) {
-        Page page = scan(new Scan(prefix, after, limit, Set.of()));
-        return new Listing(
-                page.items().stream()
-                        .map(item -> new Listing.Item(item.key(), item.value().text(), item.version()))
-                        .toList(),
-                page.more());
     }
 
     private Reply position(String prefix, String waiter) {

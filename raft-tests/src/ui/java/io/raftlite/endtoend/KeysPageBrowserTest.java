@@ -13,7 +13,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.route.AccessRights;
@@ -96,13 +95,6 @@ class KeysPageBrowserTest {
 
     private String lease() throws Exception {
         return send("POST", "leases", "{\"ttl\":\"1h\"}").get("lease").getAsString();
-    }
-
-    /** Makes the page see a store that can still go back to release 1.5. */
-    private void reportVersion3() {
-        page.route(
-                "**/api/v1/status",
-                route -> route.fulfill(new Route.FulfillOptions().setBody("{\"versions\":{\"inForce\":3}}")));
     }
 
     private Locator names() {
@@ -403,21 +395,14 @@ class KeysPageBrowserTest {
         start();
         Path file = Files.write(directory.resolve("file"), new byte[] {0x1f, (byte) 0x8b, 0, '\r', '\n', -1});
         open("/ui/keys.html");
-        reportVersion3();
         press("New key");
         page.locator("#name").fill("archive");
         page.locator("#file").setInputFiles(file);
         assertThat(page.locator("#format")).hasValue("base64");
 
-        press("Save");
-
-        assertThat(page.locator("#rise")).isFocused();
-        assertThat(send("GET", "kv?count=true", "").get("count").getAsInt()).isZero();
-        page.keyboard().press("Space");
         save();
         assertThat(page.locator("#value")).containsText("1f 8b 00 0d 0a ff");
         assertThat(page.waitForDownload(() -> press("Download")).path()).hasSameBinaryContentAs(file);
-        page.unrouteAll();
         press("New key");
         page.locator("#name").fill("a b=+%#&/..");
         save();
@@ -476,13 +461,9 @@ class KeysPageBrowserTest {
         page.locator("#filter").fill("");
         assertThat(Files.readString(page.waitForDownload(() -> press("Export")).path()))
                 .contains("big/100000", "big/120999");
-        reportVersion3();
         press("Delete folder");
         assertThat(page.locator("#removal-effect")).containsText("21,000 keys");
         assertThat(page.locator("#removal-locks")).isHidden();
-        page.locator("#removal-yes").click();
-        assertThat(page.locator("#removal-result")).containsText("Nothing is deleted yet");
-        page.locator("#removal-rise").check();
         page.locator("#removal-yes").click();
         assertThat(page.locator("#done")).hasText("Deleted 21,000 keys in big/.");
         assertThat(names()).hasText(new String[] {"job/"});

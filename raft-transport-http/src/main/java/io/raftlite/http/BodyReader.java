@@ -23,6 +23,8 @@ import org.xnio.channels.StreamSourceChannel;
  *
  * <p>Undertow's own receiver allocates the declared length before it checks any limit, copies byte by byte, and has no
  * timeout, so a stalled client would hold its exchange forever.
+ *
+ * @hidden
  */
 public final class BodyReader {
     /** Receives the result, on the I/O thread of the exchange and within a call of its handler. */

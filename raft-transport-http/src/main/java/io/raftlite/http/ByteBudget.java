@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the memory that all HTTP exchanges together use for bodies, or the number of exchanges. The groups of a port each
  * use a {@link #part} of the same budget. Thread-safe.
+ *
+ * @hidden
  */
 public final class ByteBudget {
     /** Requests up to this size are never refused. */

@@ -2,7 +2,11 @@ package io.raftlite.http;
 
 import java.io.IOException;
 
-/** A peer could not be called, or did not respond. */
+/**
+ * A peer could not be called, or did not respond.
+ *
+ * @hidden
+ */
 public final class CallException extends IOException {
     private static final long serialVersionUID = 1L;
 

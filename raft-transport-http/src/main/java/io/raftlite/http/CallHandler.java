@@ -19,6 +19,8 @@ import java.util.function.Consumer;
 /**
  * Receives the calls of peers, on links or as {@code POST} {@value #PATH}; made by {@link HttpTransport#callHandler}. A call
  * and its result are plain bytes. Callers are checked, and refused, like senders of protocol messages.
+ *
+ * @hidden
  */
 public final class CallHandler implements HttpHandler {
     /** The path to route to this handler. */

@@ -4,7 +4,11 @@ import io.raftlite.NodeId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** Executes the calls that peers forward to this node. The transport does not interpret their bytes. */
+/**
+ * Executes the calls that peers forward to this node. The transport does not interpret their bytes.
+ *
+ * @hidden
+ */
 @FunctionalInterface
 public interface Callee {
     /**

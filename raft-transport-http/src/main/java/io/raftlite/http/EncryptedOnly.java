@@ -5,7 +5,11 @@ import io.raftlite.http.socket.Responder;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 
-/** Refuses unencrypted requests to a node that accepts only TLS, with an error message that says so. */
+/**
+ * Refuses unencrypted requests to a node that accepts only TLS, with an error message that says so.
+ *
+ * @hidden
+ */
 public final class EncryptedOnly implements HttpHandler {
     /** The error code of its responses. */
     public static final String CODE = Refusal.NOT_ENCRYPTED;

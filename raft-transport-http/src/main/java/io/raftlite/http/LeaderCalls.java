@@ -14,6 +14,8 @@ import okhttp3.Call;
 /**
  * Cancels the requests to a former leader that does not respond within a grace period, because it hangs or cannot be
  * reached. A former leader that is alive learns the outcome from the next leader, and responds in that time. Thread-safe.
+ *
+ * @hidden
  */
 public final class LeaderCalls {
     private final Function<NodeId, CompletableFuture<Boolean>> watch;

@@ -29,6 +29,8 @@ import java.util.function.UnaryOperator;
  * <p>Create one for a port, and pass it to the {@link HttpTransport} of each group. Close it after them.
  *
  * <p>Thread-safe. No method waits for the network, except {@link #close}.
+ *
+ * @hidden
  */
 public final class Links implements AutoCloseable {
     /** The paths to route to {@link #handler}. */

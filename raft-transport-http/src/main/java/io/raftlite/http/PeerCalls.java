@@ -32,6 +32,8 @@ import okhttp3.Response;
  *
  * <p>Calls travel on the link for appends. With {@link Wire#JSON}, and while there is no link,
  * each is an HTTP request. A group then runs at most 24 at a time to a node, and all groups of a port 48; others wait.
+ *
+ * @hidden
  */
 public final class PeerCalls implements AutoCloseable {
     private final Links links;

@@ -26,7 +26,11 @@ import okio.BufferedSink;
 import okio.BufferedSource;
 import org.jspecify.annotations.Nullable;
 
-/** What the HTTP clients between nodes have in common. */
+/**
+ * What the HTTP clients between nodes have in common.
+ *
+ * @hidden
+ */
 public final class PlainHttp {
     private static final int PART_BYTES = 64 << 10;
     private static final int MAX_IDLE = 8;

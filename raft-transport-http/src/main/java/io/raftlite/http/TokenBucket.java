@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
  *
  * <p>Instead of counting tokens it stores the time at which the bucket is empty again: taking bytes moves that time forward,
  * and the caller waits until it has come. That is fair: two callers that alternate get the same rate.
+ *
+ * @hidden
  */
 public final class TokenBucket {
     /** Blocks the calling thread; tests replace it. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class HttpMemberTransportTest {
                 .isThrownBy(() -> HttpMemberTransport.listening(MEMBERS))
                 .withMessageContaining("HttpMemberTransport.insecure");
         for (Security.Encryption encryption : Security.Encryption.values()) {
-            Security security = new Security(encryption, UnaryOperator.identity());
+            Security security = new Security(encryption, UnaryOperator.identity(), List.of());
             if (encryption == Security.Encryption.REQUIRED) {
                 assertThat(HttpMemberTransport.on(SERVER, MEMBERS, security)).isNotNull();
             } else {

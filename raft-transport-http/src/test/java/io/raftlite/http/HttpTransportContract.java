@@ -259,13 +259,13 @@ abstract class HttpTransportContract {
     @Test
     void peers_send_their_names_in_requests_and_in_responses() throws InterruptedException {
         b.core = Messages::yes;
-        assertThat(a.peer()).isEqualTo(new PeerStatus(b.id(), b.url(), "", false, ""));
+        assertThat(a.peer()).isEqualTo(new PeerStatus(b.id(), b.url(), "", false, "", false, ""));
 
         a.send(heartbeat(a, b, 1));
         Await.next(a.received);
 
-        assertThat(a.peer()).isEqualTo(new PeerStatus(b.id(), b.url(), "B", true, ""));
-        assertThat(b.peer()).isEqualTo(new PeerStatus(a.id(), a.url(), "A", true, ""));
+        assertThat(a.peer()).isEqualTo(new PeerStatus(b.id(), b.url(), "B", true, "", false, ""));
+        assertThat(b.peer()).isEqualTo(new PeerStatus(a.id(), a.url(), "A", true, "", false, ""));
     }
 
     @Test

@@ -313,8 +313,7 @@ class HttpTransportMembersTest {
     }
 
     private static String repair(TestNode node) {
-        return "run: raft-client members repair " + node.id()
-                + " (before release 1.5: remove the member and add it again)";
+        return "run: raft-client members repair " + node.id();
     }
 
     private static void members(TestNode node, TestNode... peers) {

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Where TLS is required, a call on a link needs the certificate of a member, like a request. */
 class LinkCertificatesTest {
-    private static final Security REQUIRED = new Security(Security.Encryption.REQUIRED, UnaryOperator.identity());
+    private static final Security REQUIRED =
+            new Security(Security.Encryption.REQUIRED, UnaryOperator.identity(), List.of());
 
     private final FakeNetwork network = new FakeNetwork();
     private final TestLinks here = new TestLinks(new Links("here", Await.LIMIT, Security.NONE, real -> network));

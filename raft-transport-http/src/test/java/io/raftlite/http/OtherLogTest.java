@@ -11,6 +11,7 @@ import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,8 @@ class OtherLogTest {
     private static void has(TestNode node, long logId, long index, long firstIndex) {
         node.transport().configuration(index, true);
         node.transport()
-                .log(new Status(
+                .log(Values.of(
+                        Status.class,
                         node.id(),
                         Status.RoleName.FOLLOWER,
                         1,
@@ -75,7 +77,8 @@ class OtherLogTest {
                         0,
                         List.of(),
                         false,
-                        logId));
+                        logId,
+                        index));
     }
 
     private static String refusal(TestNode at, TestNode of) {

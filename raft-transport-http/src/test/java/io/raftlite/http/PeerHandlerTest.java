@@ -108,7 +108,7 @@ class PeerHandlerTest {
         assertThat(response.body())
                 .contains("\"code\":\"wiped\"")
                 .contains("member \\\"S\\\" has incarnation 4, but the node there now has 5")
-                .contains("\"hint\":\"start it with its old data, or run: raft-client members repair S (");
+                .contains("\"hint\":\"start it with its old data, or run: raft-client members repair S");
         assertThat(node.received).isEmpty();
     }
 
@@ -134,7 +134,7 @@ class PeerHandlerTest {
                 .singleElement()
                 .asString()
                 .contains("has incarnation 7, but the node there now has 1")
-                .contains("remove the member and add it again");
+                .contains("raft-client members repair");
     }
 
     @Test

@@ -29,7 +29,7 @@ public final class ConditionWait<A> {
     /** The largest query that may wait. It fits into the budget of a node with the smallest heap. */
     public static final int MAX_QUERY_BYTES = 64 << 10;
 
-    /** Limits the rate of polls that fail, or that a node of release 1.2 responds to at once. */
+    /** Limits the rate of polls that fail. */
     static final Duration PAUSE = Duration.ofMillis(250);
 
     /** Where the results come from. No method blocks. */

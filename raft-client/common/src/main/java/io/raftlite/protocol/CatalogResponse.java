@@ -17,7 +17,7 @@ public record CatalogResponse(
      *
      * @param id distinguishes it from earlier and later groups with the same name
      * @param founded whether its log exists
-     * @param configurationIndex the index of these members in the group's log; empty until it is founded, and before release 1.6
+     * @param configurationIndex the index of these members in the group's log; empty until it is founded
      */
     public record Group(
             String name,

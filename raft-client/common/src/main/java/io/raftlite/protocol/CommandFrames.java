@@ -40,7 +40,7 @@ public final class CommandFrames {
 
     private static final int SESSION_BYTES = 3 * Long.BYTES;
 
-    /** What the bytes of a frame are. A node before release 1.7 refuses all but the first kind as {@code malformed}. */
+    /** What the bytes of a frame are. */
     public enum Kind {
         /** A command or query of any state machine; for the store, a text. */
         PLAIN(0),
@@ -104,7 +104,7 @@ public final class CommandFrames {
         return frame;
     }
 
-    /** Adds an idempotency key to the frame of a plain command. A node before release 1.8 refuses it as {@code malformed}. */
+    /** Adds an idempotency key to the frame of a plain command. */
     public static byte[] keyed(byte[] alone, String key) {
         byte[] frame = new byte[alone.length + 1 + key.length()];
         ByteBuffer.wrap(frame)

@@ -38,10 +38,10 @@ public enum ConditionCode {
     TASK_FAILING,
     SESSION_QUOTA,
     WAITERS_REFUSED,
-    /** This and the following are notes. Released tools would take them for problems, so only a request with {@code notes=true} gets them. */
+    /** This and the following are notes. They are no problems, so only a request with {@code notes=true} gets them. */
     STATE_UNFAITHFUL,
     DATA_UNCHECKED,
-    /** The doctor of 1.8 asks for notes, but does not know this one. So it needs {@code load=true} instead. */
+    /** Only a request with {@code load=true} gets it. */
     OVERLOADED;
 
     /** Returns the kind with this code; empty for one of a later release. */

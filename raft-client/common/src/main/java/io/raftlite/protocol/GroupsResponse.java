@@ -10,11 +10,11 @@ import java.util.OptionalLong;
  *
  * @param id the node's id
  * @param name the node's display name
- * @param faults the copies that need a repair, or have failed to open; empty before release 1.5
+ * @param faults the copies that need a repair, or have failed to open
  * @param nodes the ports of the nodes that may have other groups
  * @param catalogIndex the index of the node's copy of the catalog; empty if it has none
  * @param states {@code up}, {@code drained} or {@code unreachable} for each of the nodes, if the request has asked for that
- * @param details empty unless the request has asked for them, and before release 1.3
+ * @param details empty unless the request has asked for them
  */
 public record GroupsResponse(
         String id,
@@ -25,7 +25,7 @@ public record GroupsResponse(
         OptionalLong catalogIndex,
         @Omitted Optional<Map<String, String>> states,
         Optional<NodeDetails> details) {
-    /** The request for a list with details. Release 1.2 ignores the parameter. */
+    /** The request for a list with details. */
     public static final String DETAILS = ApiRoute.GROUPS_OF_NODE.path() + "?details";
 
     /** Returns the groups of which the node knows that its copy is outdated. What such a copy says about its group does not count. */
@@ -59,7 +59,7 @@ public record GroupsResponse(
      *
      * @param bytes the log, the snapshots and the database of this copy
      * @param lagging the members that are far behind, or do not respond; only a leader knows them
-     * @param conditions what is wrong with this copy; empty before release 1.6
+     * @param conditions what is wrong with this copy
      */
     public record GroupDetails(
             long bytes,

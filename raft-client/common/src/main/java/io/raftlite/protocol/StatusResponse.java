@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
  * each field. A field that a release does not send is empty, 0 or false.
  *
  * @param startId changes whenever the process, or one of its groups, starts
- * @param memberIncarnation the random number of this member's data; empty before release 1.5
+ * @param memberIncarnation the random number of this member's data
  * @param disk empty if the node keeps its data in memory
  * @param transfers the backups and restores on which the node works; empty for a release that does not count them
  * @param queryMillis for how long the latest slow query of the state machine has run; empty if none runs
  * @param store empty unless the state machine is the key-value store
  * @param restoreLimitBytes the maximum size of a backup, at a node that would keep it in its heap
  * @param commandLevel the version of the commands that the state machine knows
- * @param versions empty if the state machine declares none, and before release 1.6
+ * @param versions empty if the state machine declares none
  * @param givesUp the ids of the lost nodes in the plan whose restart the node awaits
- * @param bootstrap {@code majority} or {@code all}; empty for a node that joins, in a run-time group, and before release 1.5
+ * @param bootstrap {@code majority} or {@code all}; empty for a node that joins, and in a run-time group
  * @param forwards whether the node {@linkplain Forwarding forwards} requests to other members
- * @param conditions what is wrong with this member; empty before release 1.4, which has only the fields that are derived from them
+ * @param conditions what is wrong with this member
  */
 public record StatusResponse(
         String id,
@@ -139,7 +139,7 @@ public record StatusResponse(
     /**
      * The data directory and its disk.
      *
-     * @param budget empty before release 1.3, and if the free space is unknown
+     * @param budget empty if the free space is unknown
      */
     public record Disk(
             String directory,
@@ -173,8 +173,8 @@ public record StatusResponse(
      * Who can use the node.
      *
      * @param open whether other machines can reach it without both TLS and tokens to protect it
-     * @param certificateDue from when a renewal is overdue; empty before release 1.5
-     * @param tlsClients {@code required} if clients need a certificate, else {@code optional}; empty before release 1.4
+     * @param certificateDue from when a renewal is overdue
+     * @param tlsClients {@code required} if clients need a certificate, else {@code optional}
      * @param tlsMembers the names of which a member's certificate needs one
      * @param hosts the further host names that clients may use
      */

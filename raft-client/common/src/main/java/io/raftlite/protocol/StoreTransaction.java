@@ -29,7 +29,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     public static final byte KIND = 16;
     public static final byte EXTENDED_KIND = 22;
 
-    /** The version of a store that has never risen, as in release 1.5. */
+    /** The version of a store that has never risen. */
     public static final int BASE_VERSION = 3;
 
     /** The first version with binary values, and with any text as a key. */

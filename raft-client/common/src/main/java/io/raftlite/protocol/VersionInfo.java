@@ -15,7 +15,7 @@ public record VersionInfo(
         long latest,
         boolean risen,
         @Omitted long neededByTimer) {
-    /** Stands for a program that declares no versions, or a release before 1.6. */
+    /** Stands for a program that declares no versions. */
     public static final VersionInfo NONE = new VersionInfo(0, 0, 0, false, 0);
 
     /** Returns whether the member can run a group that has risen to a version. */

@@ -1,12 +1,17 @@
 package io.raftlite.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,8 +19,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import okio.BufferedSource;
+import okio.ByteString;
+import okio.Okio;
+import okio.Options;
 
-/** Reads text files in UTF-8 or UTF-16, with or without a byte order mark, and with any line ends. */
+/** Reads text in UTF-8, or in UTF-16 with a byte order mark, as Windows and PowerShell save it. */
 public final class TextFiles {
     /** A pattern for a space, a tab, or a no-break or zero-width space, as pasted from web pages. */
     static final String BLANK = "[\\h\\u200b\\ufeff]";
@@ -23,6 +32,8 @@ public final class TextFiles {
     private static final String BYTE_ORDER_MARK = "\ufeff";
     /** Replaces malformed bytes. It is a lone surrogate, which no valid text contains. */
     private static final String MALFORMED = "\ud800";
+
+    private static final Options UTF_16_MARKS = Options.of(ByteString.decodeHex("feff"), ByteString.decodeHex("fffe"));
 
     private static final int MAX_BYTES = 1 << 20;
 
@@ -61,33 +72,26 @@ public final class TextFiles {
     /** Returns the lines of a text; {@link #isText} finds those that could not be decoded. */
     public static List<String> lines(byte[] bytes) {
         try {
-            String text = charset(bytes)
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPLACE)
-                    .onUnmappableCharacter(CodingErrorAction.REPLACE)
-                    .replaceWith(MALFORMED)
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
             // Concatenated files have byte order marks in the middle.
-            return text.lines()
+            return new BufferedReader(reader(new ByteArrayInputStream(bytes)))
+                    .lines()
                     .map(line -> line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line)
                     .toList();
-        } catch (CharacterCodingException impossible) {
-            throw new IllegalStateException("the decoder replaces what is not text", impossible);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("an array can always be read", impossible);
         }
     }
 
-    /** Detects UTF-16 by its byte order mark, or by the zero byte of a leading ASCII character. */
-    private static Charset charset(byte[] start) {
-        if (start.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (start[0] == 0 || (start[0] == (byte) 0xfe && start[1] == (byte) 0xff)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return start[1] == 0 || (start[0] == (byte) 0xff && start[1] == (byte) 0xfe)
-                ? StandardCharsets.UTF_16LE
-                : StandardCharsets.UTF_8;
+    /**
+     * Decodes a stream. Bytes that are not text become a lone surrogate, unlike in OkHttp's {@code charStream}, which would hide them in a
+     * valid character. The caller skips the byte order mark of UTF-8, which a concatenated file has in other places too.
+     */
+    public static InputStreamReader reader(InputStream bytes) throws IOException {
+        BufferedSource source = Okio.buffer(Okio.source(bytes));
+        Charset charset = List.of(UTF_8, UTF_16BE, UTF_16LE).get(source.select(UTF_16_MARKS) + 1);
+        return new InputStreamReader(
+                source.inputStream(),
+                charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(MALFORMED));
     }
 
     /** Returns whether the whole line could be decoded, and has no binary data. */

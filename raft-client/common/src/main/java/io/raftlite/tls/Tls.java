@@ -36,7 +36,7 @@ public final class Tls {
      */
     public static final String ALPN_MEMBER = "raft-lite-member";
 
-    /** The ALPN name of the Java client's other connections. Only nodes of release 1.9 prefer those. */
+    /** The ALPN name of the Java client's other connections. */
     public static final String ALPN_CLIENT = "raft-lite-client";
 
     /** Like {@link #ALPN_MEMBER}, for a connection that the Java client opens to renew leases, or to ask a node about its load. */

@@ -41,8 +41,6 @@ public final class GroupsRestore {
      */
     public record Outcome(Optional<Restored> restored, List<String> createdOn) {}
 
-    private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
-
     /** A group that starts from a backup is ready when a majority of its nodes has downloaded the state. */
     private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(1);
 
@@ -165,7 +163,8 @@ public final class GroupsRestore {
         BackupSet.Item item = choice.item();
         List<String> nodes = placement.getOrDefault(group, List.of());
         try (AdminRequests members = cluster.group(group)) {
-            if (!exists(group) && create(group, choice, nodes)) {
+            if (!exists(group)) {
+                createFromBackup(group, choice, nodes);
                 long index = StatusCollector.status(members)
                         .leader()
                         .map(NodeStatus::commitIndex)
@@ -199,23 +198,11 @@ public final class GroupsRestore {
                 .toList();
     }
 
-    /** Creates a group, and returns whether it has started from its backup. On nodes of release 1.2 it starts empty. */
-    private boolean create(String group, Choice choice, List<String> nodes) throws IOException {
-        GroupChanges changes = new GroupChanges(cluster);
-        boolean hasBackup = true;
-        boolean hasLeader;
-        try {
-            BackupClient upload = new BackupClient(cluster, ProgressListener.NONE);
-            hasLeader = changes.createFromBackup(
-                    upload, group, kind(choice), nodes, choice.item().file(), TRANSFER_TIMEOUT);
-        } catch (Refused refused) {
-            if (!refused.code().equals(ErrorCodes.NO_SUCH_PATH)
-                    && !refused.code().equals(ErrorCodes.UNSAFE)) {
-                throw refused;
-            }
-            hasBackup = false;
-            hasLeader = changes.create(group, kind(choice), nodes, CREATE_TIMEOUT);
-        }
+    private void createFromBackup(String group, Choice choice, List<String> nodes) throws IOException {
+        BackupClient upload = new BackupClient(cluster, ProgressListener.NONE);
+        boolean hasLeader = new GroupChanges(cluster)
+                .createFromBackup(
+                        upload, group, kind(choice), nodes, choice.item().file(), TRANSFER_TIMEOUT);
         if (!hasLeader) {
             throw new RaftClientException.Unavailable(
                     "it was created on " + names(nodes) + ", but has no leader",
@@ -224,7 +211,6 @@ public final class GroupsRestore {
                             "start these nodes, and restore again; if it gets no leader, first: ",
                             new Advice("ClusterAdmin.deleteGroup()", "raft-client groups delete " + group)));
         }
-        return hasBackup;
     }
 
     private boolean exists(String group) {

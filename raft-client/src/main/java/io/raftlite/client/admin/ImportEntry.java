@@ -28,7 +28,7 @@ public record ImportEntry(Content name, Content value, Optional<Duration> ttl, b
         return FIELD_BYTES + 2 * key().getBytes(StandardCharsets.UTF_8).length + value.bytes().length;
     }
 
-    /** Returns whether release 1.5 could not store the entry. */
+    /** Returns whether only a store of version 4 can hold the entry. */
     public boolean needsRise() {
         return value.isBinary() || !Keys.isPlain(key());
     }

@@ -1,13 +1,9 @@
 package io.raftlite.client.admin;
 
+import io.raftlite.tls.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
 import java.io.Reader;
-import java.nio.charset.Charset;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Presents the JSON objects and arrays of a file, one after the other, as one array, and keeps the numbers of the lines. Gson reads
@@ -18,11 +14,8 @@ import java.nio.charset.StandardCharsets;
 final class JsonSequence extends Reader {
     private static final int MAX_STRING_LENGTH = 16 << 20;
     private static final int MAX_DEPTH = 16;
-    private static final int GZIP = 0x1F;
+    private static final char GZIP = 0x1F;
     private static final char BYTE_ORDER_MARK = '\uFEFF';
-
-    /** Replaces malformed bytes. JSON never has this character without an escape. */
-    private static final char MALFORMED = '\0';
 
     private final Reader text;
     private final String name;
@@ -34,29 +27,14 @@ final class JsonSequence extends Reader {
     private int stringLength;
     private boolean isInString;
     private boolean isEscaped;
+    private boolean isInPair;
     private boolean isOpened;
     private boolean needsComma;
     private boolean isEnded;
 
     JsonSequence(InputStream bytes, String name) throws IOException {
-        PushbackInputStream in = new PushbackInputStream(bytes);
-        int first = in.read();
-        if (first == GZIP) {
-            throw new BadPathException(
-                    name + " is compressed; nothing was done", "gunzip -c FILE | raft-client import --file -");
-        }
-        if (first >= 0) {
-            in.unread(first);
-        }
-        Charset charset = first == 0xFF
-                ? StandardCharsets.UTF_16LE
-                : first == 0xFE ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
         this.name = name;
-        this.text = new InputStreamReader(
-                in,
-                charset.newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPLACE)
-                        .replaceWith(String.valueOf(MALFORMED)));
+        this.text = TextFiles.reader(bytes);
     }
 
     @Override
@@ -89,7 +67,9 @@ final class JsonSequence extends Reader {
             return ',';
         }
         next++;
-        if (one == MALFORMED) {
+        boolean isPairBroken = isInPair != Character.isLowSurrogate(one);
+        isInPair = Character.isHighSurrogate(one);
+        if (one == 0 || isPairBroken) {
             throw refusal("is not text in UTF-8, or in UTF-16 with a byte order mark", ImportReader.FORMATS);
         }
         return isInString ? inString(one) : outsideString(one);
@@ -128,6 +108,9 @@ final class JsonSequence extends Reader {
         } else if (one == BYTE_ORDER_MARK) {
             // Concatenated files have byte order marks in the middle.
             return ' ';
+        } else if (one == GZIP) {
+            throw new BadPathException(
+                    name + " is compressed; nothing was done", "gunzip -c FILE | raft-client import --file -");
         } else if (one != ' ' && one != '\t' && one != '\r') {
             throw refusal("has '" + one + "' where a JSON object or array must begin", ImportReader.FORMATS);
         }

@@ -404,7 +404,7 @@ public final class NodeRemoval {
         }
     }
 
-    /** Asks a group for the old node, because the list of groups may be stale, and has no ids from nodes of release 1.1. */
+    /** Asks a group for the old node, because the list of groups may be stale. */
     private Optional<Members.Member> member(Group group, MemberChanges members) {
         try {
             Members list = members.members();

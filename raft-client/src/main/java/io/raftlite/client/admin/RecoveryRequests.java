@@ -83,7 +83,7 @@ public record RecoveryRequests(AdminRequests cluster) {
                     default -> throw refusal;
                 }
             } catch (RaftClientException.InvalidCommand noPlan) {
-                // A node of release 1.3 withdraws no plan, nor does one that knows no survivor with a plan.
+                // A node that knows no survivor with a plan withdraws none.
                 if (!lost.isEmpty()) {
                     throw noPlan;
                 }

@@ -183,7 +183,7 @@ final class SessionWriter extends BoundedSendQueue {
         return new Refused(
                 "the cluster did not open a session" + (cause == null ? "" : ": " + cause),
                 ClientCodes.NO_SESSION,
-                "if its nodes are older than this client, use RaftClient.Builder.sessions(false)");
+                "if a proxy passes no /api/v1/sessions, use RaftClient.Builder.sessions(false)");
     }
 
     /** Returns whether a later attempt to open a session may succeed. */

@@ -69,7 +69,7 @@ final class Arguments {
 
     /**
      * Returns whether a word counts as a subcommand only if {@code --} follows. Without it, the word begins a text to
-     * replicate, as in earlier releases.
+     * replicate.
      */
     static boolean needsDashes(String subcommand) {
         return subcommand.equals("lock") || subcommand.equals("elect");
@@ -77,7 +77,7 @@ final class Arguments {
 
     /**
      * Returns whether a word counts as a subcommand only if one of its own options follows. Without one, the word begins a text to
-     * replicate, as in earlier releases.
+     * replicate.
      */
     static boolean needsOption(String subcommand) {
         return subcommand.equals("import") || subcommand.equals("export");

@@ -10,6 +10,7 @@ import io.raftlite.client.admin.RestorePlan;
 import io.raftlite.client.admin.RestorePlanner;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.Invisible;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -237,7 +238,7 @@ final class BackupCommand extends Subcommand {
                     ? "a good backup of the cluster " + backup.orElseThrow().cluster()
                             + backup.orElseThrow().details()
                     : problem;
-            out.print(file + ": " + DisplayText.line(verdict) + "\n");
+            out.print(file + ": " + Invisible.inLine(verdict) + "\n");
         }
         if (backup.isPresent()) {
             out.flush();

@@ -3,7 +3,7 @@ package io.raftlite.client.cli;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.admin.BadPathException;
-import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import io.raftlite.common.Passwords;
 import io.raftlite.common.Platform;
 import io.raftlite.common.TemporaryFile;
@@ -174,9 +174,9 @@ public final class ClientProgram {
     }
 
     static void printError(PrintWriter err, String error, String hint) {
-        err.println("error: " + DisplayText.line(Passwords.hide(error)));
+        err.println("error: " + Invisible.inLine(Passwords.hide(error)));
         if (!hint.isEmpty()) {
-            err.println("hint: " + DisplayText.line(hint));
+            err.println("hint: " + Invisible.inLine(hint));
         }
     }
 }

@@ -5,7 +5,7 @@ import com.google.gson.GsonBuilder;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
-import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
@@ -60,7 +60,7 @@ record CommandContext(
 
     /** Prints a text, or JSON; returns false if the reader has closed the output. */
     boolean print(String text) {
-        return printRaw(isRaw ? text : isJson() ? DisplayText.json(text) : DisplayText.text(text));
+        return printRaw(isRaw ? text : isJson() ? Invisible.inJson(text) : Invisible.inText(text));
     }
 
     /** Prints a result in the chosen format: a record as JSON, or its text. */
@@ -86,7 +86,7 @@ record CommandContext(
     }
 
     String json(@Nullable Object result) {
-        return isRaw ? JSON.toJson(result) : DisplayText.json(JSON.toJson(result));
+        return isRaw ? JSON.toJson(result) : Invisible.inJson(JSON.toJson(result));
     }
 
     /** Prints a text as one line: on a terminal, its line breaks are escaped. */
@@ -95,7 +95,7 @@ record CommandContext(
     }
 
     String oneLine(String line) {
-        return isRaw ? line : DisplayText.line(line);
+        return isRaw ? line : Invisible.inLine(line);
     }
 
     boolean printRaw(String line) {
@@ -106,7 +106,7 @@ record CommandContext(
 
     /** Prints a message to standard error. */
     void note(String line) {
-        err.println(DisplayText.line(line));
+        err.println(Invisible.inLine(line));
     }
 
     void printError(RaftClientException error) {

@@ -5,6 +5,7 @@ import io.raftlite.client.Transaction;
 import io.raftlite.client.TransactionResult;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Keys;
+import io.raftlite.common.Invisible;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ final class DelCommand extends Subcommand {
             long count = CommandContext.await(context.client().count(wanted));
             if (count > 0) {
                 confirm("Remove " + DisplayText.count(count, "key")
-                        + (all ? ", all that there are" : " with the prefix " + DisplayText.line(KeyLines.key(wanted)))
+                        + (all ? ", all that there are" : " with the prefix " + Invisible.inLine(KeyLines.key(wanted)))
                         + ", at " + root().addresses() + "?" + lockWarning(wanted));
             }
         }
@@ -74,11 +75,11 @@ final class DelCommand extends Subcommand {
         List<String> names;
         try {
             names = context().admin().locks(wanted).stream()
-                    .map(lock -> DisplayText.line(KeyLines.key(lock.name())))
+                    .map(lock -> Invisible.inLine(KeyLines.key(lock.name())))
                     .toList();
         } catch (RaftClientException unlisted) {
             // The listing has values, so a node that is short of memory may refuse it, and still take the delete.
-            return " This may remove locks in use; they could not be listed (" + DisplayText.line(unlisted.code())
+            return " This may remove locks in use; they could not be listed (" + Invisible.inLine(unlisted.code())
                     + ").";
         }
         return names.isEmpty()

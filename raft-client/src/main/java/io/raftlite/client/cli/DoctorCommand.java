@@ -30,7 +30,7 @@ final class DoctorCommand extends Subcommand {
     @Option(
             names = "--bundle",
             paramLabel = "FILE",
-            description = "instead, collect what a bug report needs from all nodes: a .zip or a .tar.gz")
+            description = "instead, collect what a bug report needs from all nodes, as a zip")
     private @Nullable Path bundle;
 
     @Option(names = "--force", description = "replace that file if it exists")

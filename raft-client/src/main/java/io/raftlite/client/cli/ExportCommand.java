@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.KeyExport;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -105,7 +106,7 @@ final class ExportCommand extends Subcommand {
             @Override
             public void write(int single) {
                 if (single == '\n') {
-                    terminal.print(DisplayText.json(line.toString(StandardCharsets.UTF_8)) + "\n");
+                    terminal.print(Invisible.inJson(line.toString(StandardCharsets.UTF_8)) + "\n");
                     line.reset();
                 } else {
                     line.write(single);

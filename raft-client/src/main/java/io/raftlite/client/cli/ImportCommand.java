@@ -58,13 +58,7 @@ final class ImportCommand extends Subcommand {
     private void print(CommandContext context, KeyImport.Result result) {
         record Omitted(String reason, long keys, List<String> examples) {}
         record Imported(
-                boolean dryRun,
-                long created,
-                long replaced,
-                long unchanged,
-                long leftOut,
-                List<Omitted> omissions,
-                boolean raisesVersion) {}
+                boolean dryRun, long created, long replaced, long unchanged, long leftOut, List<Omitted> omissions) {}
         long leftOut = result.omissions().stream()
                 .filter(omission -> omission.reason() != KeyImport.Reason.FLAGS)
                 .mapToLong(Omission::keys)
@@ -74,14 +68,7 @@ final class ImportCommand extends Subcommand {
                         one.reason().name().toLowerCase(Locale.ROOT).replace('_', '-'), one.keys(), one.examples()))
                 .toList();
         context.print(
-                new Imported(
-                        isDryRun,
-                        result.created(),
-                        result.replaced(),
-                        result.unchanged(),
-                        leftOut,
-                        omissions,
-                        result.raisesVersion()),
+                new Imported(isDryRun, result.created(), result.replaced(), result.unchanged(), leftOut, omissions),
                 (isDryRun ? "dry run, nothing was done: " : "") + DisplayText.count(result.created(), "key")
                         + " created, " + result.replaced() + " replaced, " + result.unchanged() + " unchanged, "
                         + leftOut + " left out");
@@ -89,13 +76,6 @@ final class ImportCommand extends Subcommand {
             return;
         }
         result.omissions().forEach(omission -> context.note(describe(omission)));
-        if (result.raisesVersion()) {
-            context.note("note: binary values, or keys with white space or '=', "
-                    + (isDryRun ? "would raise" : "have raised")
-                    + " the store to version 4, from which there is no way back to release 1.5");
-        } else if (isDryRun) {
-            context.note("note: the import would not raise the version of the store");
-        }
     }
 
     private static String describe(Omission omission) {

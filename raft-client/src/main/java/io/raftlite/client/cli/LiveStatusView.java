@@ -2,7 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.NodeStatus;
-import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -119,7 +119,7 @@ final class LiveStatusView {
     private static List<String> wrap(String sentence, int columns) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
-        for (String word : DisplayText.line(sentence).split(" ", -1)) {
+        for (String word : Invisible.inLine(sentence).split(" ", -1)) {
             if (line.length() > 0 && line.length() + 1 + word.length() > columns) {
                 lines.add(Table.cut(line.toString(), columns));
                 line.setLength(0);

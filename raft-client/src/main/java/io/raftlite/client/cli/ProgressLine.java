@@ -1,7 +1,7 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.ClusterAdmin.Progress;
-import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ final class ProgressLine implements Consumer<Progress>, AutoCloseable {
         long now = nanoTime.getAsLong();
         if (now - dueNanos >= 0) {
             dueNanos = now + PERIOD_NANOS;
-            draw(DisplayText.line(progress.step()) + amount(progress) + ", "
+            draw(Invisible.inLine(progress.step()) + amount(progress) + ", "
                     + TimeUnit.NANOSECONDS.toSeconds(now - startNanos) + " s");
         }
     }

@@ -95,7 +95,7 @@ final class SetCommand extends Subcommand {
                     "these words look like several keys with their values; nothing was done",
                     "set each alone; if the key has a =: raft-client set -- KEY VALUE");
         }
-        // Quotes that were forgotten must not store a key that raises the version of the store for good.
+        // Quotes that were forgotten must not store another key than was meant.
         if (words.size() > 1 && words.get(0).contains("=") && !words.get(1).equals(STANDARD_INPUT) && !hasDashes()) {
             throw new UsageException(
                     "the = in '" + words.get(0) + "' may end the key, or be part of it; nothing was done",

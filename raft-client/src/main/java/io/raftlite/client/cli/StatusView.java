@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.doctor.NodeStatuses;
-import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import io.raftlite.health.MemberHealth;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +24,9 @@ final class StatusView {
         List<String> lines = new ArrayList<>(
                 table(status, status.nodes(), node -> "no response").lines());
         Stream.concat(remarks(status).stream(), protection.stream())
-                .map(DisplayText::line)
+                .map(Invisible::inLine)
                 .forEach(lines::add);
-        String verdict = DisplayText.line(status.verdictForShell());
+        String verdict = Invisible.inLine(status.verdictForShell());
         lines.add(coloured ? colour(status.health()) + verdict + NO_COLOUR : verdict);
         return lines;
     }

@@ -1,6 +1,6 @@
 package io.raftlite.client.cli;
 
-import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,7 +21,7 @@ final class Table {
     void row(Object... cells) {
         rows.add(Stream.of(cells)
                 .map(String::valueOf)
-                .map(DisplayText::line)
+                .map(Invisible::inLine)
                 .collect(Collectors.toCollection(ArrayList::new)));
     }
 

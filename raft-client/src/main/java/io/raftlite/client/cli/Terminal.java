@@ -1,6 +1,6 @@
 package io.raftlite.client.cli;
 
-import io.raftlite.client.text.DisplayText;
+import io.raftlite.common.Invisible;
 import io.raftlite.common.Platform;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -37,7 +37,7 @@ record Terminal(
 
     /** Escapes the control characters of untrusted text if the output is a terminal. */
     String forDisplay(String text) {
-        return isOutputTerminal ? DisplayText.text(text) : text;
+        return isOutputTerminal ? Invisible.inText(text) : text;
     }
 
     /** Returns whether to use colours; see no-color.org. */

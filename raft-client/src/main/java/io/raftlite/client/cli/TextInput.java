@@ -1,12 +1,12 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.tls.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -32,14 +32,10 @@ final class TextInput implements AutoCloseable {
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    /** Replaces malformed bytes. It is a lone surrogate, which no valid text contains. */
-    private static final String MALFORMED = "\ud800";
-
     private final String name;
     private final Queue<String> pendingLines = new ArrayDeque<>();
     private InputStream in;
     private @Nullable InputStreamReader reader;
-    private Charset charset = StandardCharsets.UTF_8;
     private boolean hasDroppedLineEnd;
     private int lines;
 
@@ -96,13 +92,9 @@ final class TextInput implements AutoCloseable {
             in.close();
             in = InputStream.nullInputStream();
         } else {
-            unread(Arrays.copyOf(head, length));
+            in = new SequenceInputStream(new ByteArrayInputStream(Arrays.copyOf(head, length)), in);
         }
         return new TextInput(new ByteArrayInputStream(head, 0, Math.max(0, length)), name);
-    }
-
-    private void unread(byte[] bytes) {
-        in = new SequenceInputStream(new ByteArrayInputStream(bytes), in);
     }
 
     /** Returns the number of lines read. */
@@ -112,7 +104,7 @@ final class TextInput implements AutoCloseable {
 
     /** Returns whether the text has been read as UTF-16. */
     boolean isUtf16() {
-        return !charset.equals(StandardCharsets.UTF_8);
+        return reader != null && !Charset.forName(reader.getEncoding()).equals(StandardCharsets.UTF_8);
     }
 
     /** Returns whether {@link #all} has dropped the end of the last line. */
@@ -158,42 +150,19 @@ final class TextInput implements AutoCloseable {
 
     /** Returns the text up to and including the next line feed; empty at the end. */
     private Optional<String> untilLineFeed() throws IOException {
-        InputStreamReader source = reader == null ? begin() : reader;
+        if (reader == null) {
+            reader = TextFiles.reader(in);
+        }
         StringBuilder line = new StringBuilder();
-        for (int unit = source.read(); unit >= 0; unit = unit == '\n' ? -1 : source.read()) {
+        for (int unit = reader.read(); unit >= 0; unit = unit == '\n' ? -1 : reader.read()) {
             requireSize(line.append((char) unit).length());
         }
-        if (line.codePoints().anyMatch(character -> character == MALFORMED.charAt(0))) {
-            throw refusal("is not text in " + charset, "save it as UTF-8");
-        }
-        if (line.indexOf("\0") >= 0) {
-            throw refusal(
-                    "has a NUL character: it is not text, or is UTF-16 without a byte order mark", "save it as UTF-8");
+        if (!TextFiles.isText(line.toString())) {
+            throw refusal("is not text in UTF-8, or in UTF-16 with a byte order mark", "save it as UTF-8");
         }
         // Concatenated files have byte order marks in the middle.
         return Optional.of(line.substring(line.indexOf(BYTE_ORDER_MARK) == 0 ? 1 : 0))
                 .filter(text -> !text.isEmpty());
-    }
-
-    /** Reads a second byte only if the first may begin a byte order mark, because a pipe may not have more yet. */
-    private InputStreamReader begin() throws IOException {
-        int first = in.read();
-        // Both byte order marks of UTF-16 begin with a byte that UTF-8 never has.
-        int second = first >= 0xFE ? in.read() : -1;
-        if (second >= 0) {
-            unread(new byte[] {(byte) first, (byte) second});
-        } else if (first >= 0) {
-            unread(new byte[] {(byte) first});
-        }
-        if (first == 0xFF && second == 0xFE) {
-            charset = StandardCharsets.UTF_16LE;
-        } else if (first == 0xFE && second == 0xFF) {
-            charset = StandardCharsets.UTF_16BE;
-        }
-        reader = new InputStreamReader(
-                in,
-                charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(MALFORMED));
-        return reader;
     }
 
     private void requireSize(int length) {

@@ -159,7 +159,7 @@ final class TransactionText {
         return true;
     }
 
-    /** A key of one word without {@code =} keeps its quotes, because release 1.5 reads them as part of it. */
+    /** A key of one word without {@code =} keeps its quotes, because they are part of such a key. */
     private static String key(Matcher line) {
         String key = line.group("key");
         try {

@@ -64,7 +64,7 @@ final class UsageCommand extends Subcommand {
             return ExitCode.DONE;
         }
         if (tokens.isEmpty()) {
-            context.note("note: no node reports a token; nodes do so from release 1.8 on, if they run with --tokens");
+            context.note("note: no node reports a token; nodes do so if they run with --tokens");
         }
         Table table = new Table("TOKEN", "NODE", "REQUESTS/S", "OPEN", "WAITING");
         for (Usage.Token token : tokens) {

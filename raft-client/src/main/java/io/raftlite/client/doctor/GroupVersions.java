@@ -121,9 +121,7 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
             findings.add(Findings.of(
                     false,
                     inForce + ", while every member knows version " + latest() + (isStore() ? STORE_LIMITS : ""),
-                    isStore()
-                            ? Advice.of("raise it, which ends the way back to release 1.5: ", upgrade)
-                            : Advice.of("once you trust this release, ", raise)));
+                    isStore() ? Advice.of("raise it: ", upgrade) : Advice.of("once you trust this release, ", raise)));
         }
         return findings;
     }

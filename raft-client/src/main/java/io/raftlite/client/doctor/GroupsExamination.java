@@ -272,7 +272,7 @@ public final class GroupsExamination {
         if (!missing.isEmpty() && !lost.contains(standby.url())) {
             problem(
                     "the standby " + standby.name() + " has no copy of " + DisplayText.listed(missing),
-                    "wait if the group is new or moving; else upgrade its nodes to release 1.3, and let the standby's program"
+                    "wait if the group is new or moving; else let the standby's program"
                             + " register its kind, or start it if it is fixed");
         }
     }

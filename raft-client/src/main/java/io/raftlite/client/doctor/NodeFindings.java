@@ -208,7 +208,7 @@ final class NodeFindings {
                 : "";
     }
 
-    /** Returns nothing for a release before 1.4, which does not report them. */
+    /** Returns nothing for a node that does not report them. */
     private static String certificateRules(StatusReport node) {
         StatusResponse.Security security = node.response().security();
         String members = String.join(",", new TreeSet<>(security.tlsMembers()));

@@ -5,7 +5,7 @@ package io.raftlite.client.doctor;
  *
  * @param code in lower case
  */
-record NodeRole(String code) {
+public record NodeRole(String code) {
     static final NodeRole UNKNOWN = new NodeRole("");
     static final NodeRole LEADER = new NodeRole("leader");
     static final NodeRole FOLLOWER = new NodeRole("follower");

@@ -13,7 +13,7 @@ import java.net.URI;
  * @param underWay what it is busy with or waits for, in words
  * @param health {@code OK} until it is judged
  */
-record NodeState(
+public record NodeState(
         URI url,
         String id,
         String name,
@@ -26,7 +26,7 @@ record NodeState(
         Own own) {
 
     /** The part that follows from the node's own response, or from the lack of one. No report of another node changes it. */
-    record Own(
+    public record Own(
             boolean reachable,
             ProblemCode problemCode,
             String problem,
@@ -76,27 +76,27 @@ record NodeState(
         return new NodeState(port, id, nodeName, voter, role, term, refusal, underWay, health, own);
     }
 
-    boolean reachable() {
+    public boolean reachable() {
         return own.reachable;
     }
 
-    ProblemCode problemCode() {
+    public ProblemCode problemCode() {
         return own.problemCode;
     }
 
-    String problem() {
+    public String problem() {
         return own.problem;
     }
 
-    String leaderId() {
+    public String leaderId() {
         return own.leaderId;
     }
 
-    boolean diskFull() {
+    public boolean diskFull() {
         return own.diskFull;
     }
 
-    String version() {
+    public String version() {
         return own.version;
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * A leader lacks a configuration that another node has committed, and no delay explains that. So one of the two runs on an old copy,
- * and has not noticed it, as no node of release 1.5 does.
+ * and has not noticed it.
  *
  * <p>The higher index does not show which one, because an old copy keeps appending. The leader is suspected only if the other
  * configuration still has it as a member. Even that is no proof, so the operator decides, and no repair acts on a split.

@@ -137,7 +137,7 @@ public final class StatusAggregator {
         return newest.map(StatusReport::members).orElse(List.of());
     }
 
-    /** Returns the {@link #survey} in the released types. */
+    /** Returns the {@link #survey} in the public types. */
     public ClusterStatus status(boolean isServed) {
         return survey(isServed).status();
     }

@@ -63,28 +63,17 @@ final class AddressCheck {
     /**
      * What a node says about one group.
      *
-     * @param isEmpty whether it has the group, but names no disks: it holds no log yet, or runs release 1.0
-     * @param isWithoutLog whether it is empty for the first of these reasons
+     * @param isWithoutLog whether it has the group, but no log that names any disks
      * @param earlierDisks what its disks were called before a recovery
      */
-    private record Identity(
-            String disks, boolean isEmpty, boolean isWithoutLog, String earlierDisks, boolean isForwarded) {
-        private static Identity of(Response response) throws IOException {
+    private record Identity(String disks, boolean isWithoutLog, String earlierDisks, boolean isForwarded) {
+        private static Identity of(Response response) {
             String disks = KnownIncarnation.disksOf(response);
-            boolean isEmpty = disks.isEmpty() && response.isSuccessful();
             return new Identity(
                     disks,
-                    isEmpty,
-                    isEmpty && hasNoConfigurationEntry(response),
+                    disks.isEmpty() && response.isSuccessful(),
                     Objects.requireNonNullElse(response.header(Forwarding.RECOVERED_HEADER), ""),
                     response.header(Forwarding.FORWARDED_HEADER) != null);
-        }
-
-        private static boolean hasNoConfigurationEntry(Response response) throws IOException {
-            return Json.object(new String(HttpCaller.body(response), StandardCharsets.UTF_8))
-                    .filter(cluster ->
-                            Json.optionalNumber(cluster, "configurationIndex").orElse(-1) == 0)
-                    .isPresent();
         }
 
         private boolean descendsFrom(String others) {
@@ -159,7 +148,7 @@ final class AddressCheck {
         if (found.isWithoutLog) {
             return Verdict.WITHOUT_LOG;
         }
-        Verdict verdict = found.disks.isEmpty() && !found.isEmpty ? Verdict.UNDECIDED : askEndpoints(group, found);
+        Verdict verdict = found.disks.isEmpty() ? Verdict.UNDECIDED : askEndpoints(group, found);
         if (verdict == Verdict.SAME_CLUSTER) {
             known.note(group, found.disks);
         }
@@ -173,19 +162,18 @@ final class AddressCheck {
             if (member.filter(Identity::isForwarded).isPresent()) {
                 return compare(found, member.get());
             }
-            Optional<Identity> own = member.isEmpty() || found.isEmpty ? Optional.empty() : ask(endpoint, path);
+            Optional<Identity> own = member.isEmpty() ? Optional.empty() : ask(endpoint, path);
             if (own.filter(cluster -> !cluster.disks.isEmpty()).isPresent()) {
                 return found.descendsFrom(own.get().disks) ? Verdict.SAME_CLUSTER : Verdict.OTHER_CLUSTER;
             }
         }
-        // Nothing tells the clusters of release 1.0 apart, and their nodes must stay usable.
-        return found.isEmpty || found.descendsFrom(known.of(group)) ? Verdict.SAME_CLUSTER : Verdict.UNDECIDED;
+        return found.descendsFrom(known.of(group)) ? Verdict.SAME_CLUSTER : Verdict.UNDECIDED;
     }
 
     /** Compares the node that this client finds at the address with the member that the cluster finds there. */
     private static Verdict compare(Identity found, Identity member) {
-        if (found.disks.isEmpty() || member.disks.isEmpty()) {
-            return found.isEmpty && member.isEmpty ? Verdict.SAME_CLUSTER : Verdict.UNDECIDED;
+        if (member.disks.isEmpty()) {
+            return Verdict.UNDECIDED;
         }
         return KnownDisks.overlap(found.disks, member.disks) ? Verdict.SAME_CLUSTER : Verdict.OTHER_CLUSTER;
     }

@@ -13,8 +13,7 @@ import java.util.stream.Stream;
  * When a request at one node times out. That of a query moves on while the node works on it: another node would take as long, and its
  * state machine would be blocked too. Thread-safe.
  *
- * <p>In the last third of each period, the node is asked for its status. A node that is silent, stalled,
- * or of a release before 1.5 reports no query, and is left at the usual time.
+ * <p>In the last third of each period, the node is asked for its status. A node that is silent or stalled reports no query, and is left at the usual time.
  */
 public final class AttemptDeadline {
     private final HttpCaller caller;

@@ -29,8 +29,7 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>The first waiter counts the holders. A later one need not wait if only shared waiters are ahead of it, and there
- * is a permit for each of them too. So of any holders, the one that queued last has counted all others. Writers and
- * clients before release 1.2 do not mark their queue entries as shared, so nobody passes them, and they pass nobody.
+ * is a permit for each of them too. So of any holders, the one that queued last has counted all others. Writers do not mark their queue entries as shared, so nobody passes them, and they pass nobody.
  */
 public final class Permit implements AutoCloseable {
     private static final String HELD_BY = "/held-by";

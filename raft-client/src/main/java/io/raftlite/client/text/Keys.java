@@ -6,7 +6,7 @@ import io.raftlite.protocol.StoreTransaction;
 public final class Keys {
     private Keys() {}
 
-    /** Returns whether a key is one word without {@code =}, as text commands and release 1.5 need it. */
+    /** Returns whether a key is one word without {@code =}, as text commands and a store of version 3 need it. */
     public static boolean isPlain(String text) {
         return StoreTransaction.isTextCommandKey(text);
     }

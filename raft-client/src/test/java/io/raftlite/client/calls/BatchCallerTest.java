@@ -129,8 +129,8 @@ class BatchCallerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_key_falls_back_at_an_older_node_and_an_unknown_outcome_is_not_forgotten(boolean isRefused) {
-        node.on(BATCH, broken(), each(problem(400, "malformed", "not-applied", false)))
+    void a_key_falls_back_at_a_proxy_without_batches_and_an_unknown_outcome_is_not_forgotten(boolean isRefused) {
+        node.on(BATCH, broken(), problem(404, "no-such-path", "not-applied", false))
                 .on(
                         "/submit",
                         ok("0", 1, 1),

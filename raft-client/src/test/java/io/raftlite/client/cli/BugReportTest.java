@@ -76,7 +76,7 @@ class BugReportTest {
         assertThat(texts.get("raft-report/summary.txt"))
                 .contains(
                         "does not respond: ",
-                        "B did not give metrics.txt: its version is too old for that",
+                        "B did not give metrics.txt: ",
                         "B did not give settings, log and threads: it is forbidden");
         assertThat(cli.out()).contains("raft-report/A/  ", "missing: B did not give", "It has no keys, values");
     }
@@ -118,20 +118,6 @@ class BugReportTest {
         assertThat(unzipped(file))
                 .containsKeys("raft-report/__.._x/status.json", "raft-report/__.._x-2/status.json")
                 .allSatisfy((name, text) -> assertThat(name).doesNotContain("/../"));
-    }
-
-    @Test
-    void tar_can_be_read() throws Exception {
-        serve("A", "B");
-        Path file = directory.resolve("report.tar.gz");
-
-        assertThat(cli.run("doctor", "--bundle", file.toString())).isZero();
-
-        Process tar = new ProcessBuilder("tar", "xzf", file.toString(), "-C", directory.toString())
-                .inheritIO()
-                .start();
-        assertThat(tar.waitFor()).isZero();
-        assertThat(directory.resolve("raft-report/A/log.txt")).hasContent("one\ntwo\n");
     }
 
     @Test

@@ -334,11 +334,8 @@ class CommandLineTest {
         node.on("/api/v1/status", new FakeNode.Response(200, status.formatted("\"version\":\"1.1.0\",")));
         run("status");
         run("status", "-o", "json");
-        node.on("/api/v1/status", new FakeNode.Response(200, status.formatted("")));
-        run("status");
 
-        assertThat(out.toString())
-                .containsSubsequence(" VERSION\n", " 1.1.0\n", "\"version\":\"1.1.0\"", " VERSION\n", " 1.0\n");
+        assertThat(out.toString()).containsSubsequence(" VERSION\n", " 1.1.0\n", "\"version\":\"1.1.0\"");
     }
 
     @Test

@@ -168,7 +168,8 @@ class ContextCommandTest {
             })
     void a_context_is_read_however_it_was_saved(String text) throws IOException {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            write("test", text.replace("URL", test.url().toString()), charset);
+            String mark = charset.equals(StandardCharsets.UTF_8) || text.startsWith("\uFEFF") ? "" : "\uFEFF";
+            write("test", mark + text.replace("URL", test.url().toString()), charset);
 
             assertThat(run(Map.of(), "set", "x", "1", "--context", "test")).isEqualTo("of the test\n");
         }

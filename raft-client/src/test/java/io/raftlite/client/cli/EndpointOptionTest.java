@@ -18,7 +18,8 @@ class EndpointOptionTest {
     void proxy_is_asked_under_its_path_and_it_alone_gets_the_password() {
         try (FakeNode proxy = new FakeNode();
                 FakeNode leader = new FakeNode()) {
-            proxy.on("/raft/submit", ledBy(leader));
+            proxy.on("/raft/submit", ledBy(leader))
+                    .on("/raft/api/v1/cluster", new FakeNode.Response(200, "{}").ofDisks(FakeNode.DISK));
             leader.on("/submit", ok("OK", 7, 2));
             String address = proxy.url().toString().replace("://", "://ops:pw@") + "/raft";
             CliRunner cli = new CliRunner(proxy.url());

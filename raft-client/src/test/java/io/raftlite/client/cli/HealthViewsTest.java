@@ -110,8 +110,8 @@ class HealthViewsTest {
     }
 
     private static JsonObject status(String id, ConditionCode code) {
-        String common =
-                "id: %1$s, name: %1$s, role: %2$s, leader: {id: A}, members: %3$s".formatted(id, role(id), MEMBERS);
+        String common = "id: %1$s, name: %1$s, version: v2, role: %2$s, leader: {id: A}, members: %3$s"
+                .formatted(id, role(id), MEMBERS);
         if (!id.equals("C")) {
             return json("{" + common + "}");
         }

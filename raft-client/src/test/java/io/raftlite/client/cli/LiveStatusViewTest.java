@@ -2,9 +2,10 @@ package io.raftlite.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.NodeStatus;
+import io.raftlite.client.doctor.Statuses;
+import io.raftlite.junit.Values;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -27,19 +28,35 @@ class LiveStatusViewTest {
 
     private static NodeStatus node(String name, String role, long commitIndex) {
         URI url = URI.create("http://" + name + ":5000");
-        return new NodeStatus(
-                url, name, name, true, true, "", role, 3, commitIndex, commitIndex, "A", "", false, "", "1.1.0");
+        return Values.of(
+                NodeStatus.class,
+                url,
+                name,
+                name,
+                true,
+                true,
+                "",
+                role,
+                3,
+                commitIndex,
+                commitIndex,
+                "A",
+                "",
+                false,
+                "",
+                "1.1.0");
     }
 
     private static NodeStatus unreachable(String name) {
         URI url = URI.create("http://" + name + ":5000");
-        return new NodeStatus(url, name, name, true, false, "connection refused", "", 0, 0, 0, "", "", false, "");
+        return Values.of(
+                NodeStatus.class, url, name, name, true, false, "connection refused", "", 0, 0, 0, "", "", false, "");
     }
 
     private List<String> draw(int second, AlternateScreen.Size size, NodeStatus... nodes) {
         return view.lines(
                 new LiveStatusView.Sample(
-                        new ClusterStatus(List.of(nodes)),
+                        Statuses.judge(nodes),
                         List.of(),
                         TimeUnit.SECONDS.toNanos(second),
                         LocalTime.of(14, 0, second)),

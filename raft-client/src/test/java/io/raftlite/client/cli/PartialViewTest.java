@@ -46,7 +46,7 @@ class PartialViewTest {
                         node.url(), name, role, leader, index, list)));
         FakeNode.Response known = new FakeNode.Response(
                 200, "{\"index\":%d,\"leader\":%s,\"members\":%s}".formatted(index, leader, list));
-        node.on("/api/v1/members", known).on("/api/v1/cluster", known);
+        node.on("/api/v1/members", known).on("/api/v1/cluster", known.ofDisks(FakeNode.DISK));
     }
 
     /** The first node was removed, and the second one leads alone. */

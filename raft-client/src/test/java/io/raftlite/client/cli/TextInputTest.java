@@ -63,10 +63,10 @@ class TextInputTest {
     void text_that_cannot_be_decoded_is_refused_with_its_line() {
         assertThatThrownBy(() -> lines("SET a=1\nSET b=Jürgen\n".getBytes(ISO_8859_1)))
                 .isInstanceOf(UsageException.class)
-                .hasMessage("standard input, line 2 is not text in UTF-8");
+                .hasMessage("standard input, line 2 is not text in UTF-8, or in UTF-16 with a byte order mark");
         assertThatThrownBy(() -> lines("SET a=1\n".getBytes(UTF_16LE)))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContaining("line 1 has a NUL character");
+                .hasMessageContaining("line 1 is not text");
         assertThatThrownBy(() -> input("a\nb\n\u00fc".getBytes(ISO_8859_1)).all())
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining("line 3 is not text");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.raftlite.client.Examination.Finding;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,8 @@ class SecurityFindingsTest {
 
     private static StatusReport node(String name, boolean isOpen, boolean hasTls, String expires) {
         String status =
-                "{\"name\":\"%s\",\"security\":{\"tls\":%s,\"tokens\":false,\"open\":%s,\"certificateExpires\":%s}}"
-                        .formatted(name, hasTls, isOpen, expires.isEmpty() ? "null" : '"' + expires + '"');
+                "{\"name\":\"%s\",\"security\":{\"tls\":%s,\"tokens\":false,\"open\":%s,\"certificateExpires\":%s,\"certificateDue\":%s}}"
+                        .formatted(name, hasTls, isOpen, daysBefore(expires, 0), daysBefore(expires, 14));
         return report(status);
     }
 
@@ -82,5 +83,11 @@ class SecurityFindingsTest {
                 .singleElement()
                 .satisfies(finding ->
                         assertThat(finding.advice()).contains("--tokens").doesNotContain("--tls-cert"));
+    }
+
+    private static String daysBefore(String time, int days) {
+        return time.isEmpty()
+                ? "null"
+                : '"' + Instant.parse(time).minus(Duration.ofDays(days)).toString() + '"';
     }
 }

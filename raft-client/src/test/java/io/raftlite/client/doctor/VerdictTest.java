@@ -2,15 +2,15 @@ package io.raftlite.client.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.NodeStatus;
+import io.raftlite.junit.Values;
 import java.net.URI;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class VerdictTest {
     private static NodeStatus up(String name, String role, long applied) {
-        return new NodeStatus(
+        return Values.of(
+                NodeStatus.class,
                 URI.create("http://" + name.toLowerCase(java.util.Locale.ROOT) + ":5000"),
                 name,
                 name,
@@ -29,17 +29,18 @@ class VerdictTest {
 
     private static NodeStatus following(String name, String role, String leaderId) {
         NodeStatus up = up(name, role, 9);
-        return new NodeStatus(up.url(), name, name, true, true, "", role, 3, 9, 9, leaderId, "", false, "");
+        return Values.of(
+                NodeStatus.class, up.url(), name, name, true, true, "", role, 3, 9, 9, leaderId, "", false, "");
     }
 
     private static NodeStatus down(String name) {
-        return NodeStatuses.of(UnreachableReason.STOPPED
+        return NodeStatus.of(UnreachableReason.STOPPED
                 .status(URI.create("http://" + name.toLowerCase(java.util.Locale.ROOT) + ":5000"), "connection refused")
                 .known(name, name, true));
     }
 
     private static String verdict(NodeStatus... nodes) {
-        return new ClusterStatus(List.of(nodes)).verdict();
+        return Statuses.judge(nodes).verdict();
     }
 
     @Test
@@ -86,7 +87,7 @@ class VerdictTest {
         assertThat(verdict(
                         leader,
                         follower,
-                        NodeStatuses.of(
+                        NodeStatus.of(
                                 NodeStatuses.parse(up("C", "follower", 9)).seen("two nodes are named \"C\"", ""))))
                 .startsWith("degraded: A leads in term 3, but messages to or from C (http://c:5000) are refused: "
                         + "two nodes are named \"C\"");

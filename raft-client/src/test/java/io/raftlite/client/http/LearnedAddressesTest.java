@@ -128,6 +128,7 @@ class LearnedAddressesTest {
 
     @Test
     void another_cluster_does_not_stand_in_for_one_whose_members_have_not_met() {
+        runs(endpoint, "", "");
         endpoint.on(forward, NOT_FORWARDED);
         runs(member, "", PRODUCTION);
 

@@ -117,7 +117,9 @@ class MemberRoutesTest {
     @Test
     void a_member_that_responds_again_is_used_when_no_node_can_forward_to_it() {
         CountDownLatch isBypassed = new CountDownLatch(1);
-        leader.on("/api/v1/cluster", new Response(200, "{}")).heldBy(isBypassed).timed("/submit");
+        leader.on("/api/v1/cluster", new Response(200, "{}").ofDisks(FakeNode.DISK))
+                .heldBy(isBypassed)
+                .timed("/submit");
         balancer.on("/submit", ledBy(leader)).serving(forward, request -> {
             isBypassed.countDown();
             return problem(503, "not-forwarded", "not-applied", true);

@@ -2,6 +2,7 @@ package io.raftlite.client.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.common.Invisible;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,9 +12,9 @@ class DisplayTextTest {
 
     @Test
     void characters_that_change_what_people_see_are_visible() {
-        assertThat(DisplayText.line(TEXT)).isEqualTo("a‹1B›[2J‹202E›b‹07›↵c‹09›\ud83d\ude00‹D83D›");
-        assertThat(DisplayText.text(TEXT)).isEqualTo("a‹1B›[2J‹202E›b‹07›\nc\t\ud83d\ude00‹D83D›");
-        assertThat(DisplayText.json("{\"a\":\"\u202e\u009b\"}")).isEqualTo("{\"a\":\"\\u202e\\u009b\"}");
+        assertThat(Invisible.inLine(TEXT)).isEqualTo("a‹1B›[2J‹202E›b‹07›↵c‹09›\ud83d\ude00‹D83D›");
+        assertThat(Invisible.inText(TEXT)).isEqualTo("a‹1B›[2J‹202E›b‹07›\nc\t\ud83d\ude00‹D83D›");
+        assertThat(Invisible.inJson("{\"a\":\"\u202e\u009b\"}")).isEqualTo("{\"a\":\"\\u202e\\u009b\"}");
     }
 
     @ParameterizedTest

@@ -15,8 +15,7 @@ import java.nio.ByteBuffer;
  *   drop      u64 the index of the last command of an abandoned restore
  * </pre>
  *
- * <p>A chunk whose id is negated announces the last index in a backup of the same log, in place of the offset. Release 1.3 ignores it
- * as a chunk of another restore.
+ * <p>A chunk whose id is negated announces the last index in a backup of the same log, in place of the offset.
  *
  * <p>A sender that has {@linkplain BackupTrial tried} the backup announces its exact size. A member that cannot read such a backup
  * halts, because other members can. Earlier releases try nothing, and announce the size of the file, which is larger.

@@ -100,7 +100,7 @@ public sealed interface Call {
         }
     }
 
-    /** Makes the log continue above an index and a time. A leader before release 1.3 does not know this call. */
+    /** Makes the log continue above an index and a time. */
     record Jump(long index, long timeMillis) implements Call {
         public Jump {
             EntryId.requireInRange("index", index);
@@ -118,7 +118,7 @@ public sealed interface Call {
         }
     }
 
-    /** Raises the version of the group. A leader before release 1.6 does not know this call. */
+    /** Raises the version of the group. */
     record Raise(int version) implements Call {
         @Override
         public void execute(Replica replica, CompletableFuture<Applied> result) {

@@ -67,7 +67,7 @@ public final class CallReader {
     static final int OUTCOME_UNKNOWN = 5;
     static final int NODE_STOPPED = 6;
 
-    /** Precedes the message of a rejection that {@link Rejected#isBeforeRestore}. Nodes before release 1.3 show it as text. */
+    /** Precedes the message of a rejection that {@link Rejected#isBeforeRestore}. */
     static final String BEFORE_RESTORE = "[restored] ";
 
     static final int ADD_VOTER = 0;

@@ -7,9 +7,7 @@ import java.util.stream.Stream;
  * The exceptions for resources that a node can run out of. Programs see each as {@link RaftException.Overloaded}; the HTTP
  * API recognizes them by identity, and has a response for each.
  *
- * <p>The messages are part of the protocol between nodes, and must not change. A follower of release 1.2 recognizes a
- * leader's refusal by its whole message, and refuses any other kind of result. A leader cannot send it a code instead, because a
- * call does not say which release has sent it.
+ * <p>The messages are part of the protocol between nodes, and must not change. A follower recognizes a leader's refusal by its message.
  */
 @SuppressWarnings("StaticAssignmentOfThrowable") // They have no stack trace.
 public final class OutOfResourceErrors {

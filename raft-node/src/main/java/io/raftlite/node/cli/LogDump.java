@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
+import io.raftlite.common.Invisible;
 import io.raftlite.node.backup.LogReplay;
 import io.raftlite.node.kv.CommandFormatter;
 import io.raftlite.node.storage.OfflineData;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import okio.ByteString;
 
 /** The lines of {@code raft-node data dump}, one for each entry of a log. */
@@ -33,7 +33,6 @@ final class LogDump {
     private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
     private static final int MAX_DESCRIPTION_CHARS = 10_000;
     private static final int MAX_SUMMARY_CHARS = 200;
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     private final Path directory;
     private final Optional<Schema> commandSchema;
@@ -92,7 +91,7 @@ final class LogDump {
         origin.forEach(
                 (name, value) -> payload.append(name).append('=').append(value).append(' '));
         payload.append(text.isPresent() ? "" : "base64:").append(content);
-        description.ifPresent(known -> payload.append('\t').append(escape(known)));
+        description.ifPresent(known -> payload.append('\t').append(Invisible.inLine(known)));
         return (entry.index() + "\t" + entry.term() + "\t" + type + "\t" + payload).stripTrailing();
     }
 
@@ -139,7 +138,7 @@ final class LogDump {
                 age.toHours(),
                 age.toMinutesPart(),
                 age.toSecondsPart(),
-                escape(start.replace('\t', ' '))));
+                Invisible.inLine(start.replace('\t', ' '))));
     }
 
     private String summary(Entry.Type type, ByteBuffer command) {
@@ -156,14 +155,6 @@ final class LogDump {
                         ? ValueFormatter.format(commandSchema.get(), command, MAX_DESCRIPTION_CHARS)
                         : CommandFormatter.format(command, MAX_DESCRIPTION_CHARS);
         };
-    }
-
-    /** A value must not begin another column or line, or garble a terminal. */
-    private static String escape(String text) {
-        return INVISIBLE
-                .matcher(text)
-                .replaceAll(found ->
-                        String.format(Locale.ROOT, "‹%02X›", found.group().codePointAt(0)));
     }
 
     /** Reads what precedes the command in a payload: its session and number, or its key. */

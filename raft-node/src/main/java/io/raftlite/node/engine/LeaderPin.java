@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * Whether an operator has chosen the leader of a group, so that {@code LeaderBalancer} must leave it there. A pin lasts for one term.
  *
  * <p>After a transfer, the node that was asked for it requests the same transfer from the new leader. A leader takes such a request,
- * for itself, as a pin; release 1.1 just refuses it. The other nodes ask the leader's node before they take a group.
+ * for itself, as a pin. The other nodes ask the leader's node before they take a group.
  */
 public final class LeaderPin {
     /** The time for the pin to reach a new leader. */

@@ -132,12 +132,10 @@ public final class Command {
      */
     public static Command decode(ByteBuffer bytes) {
         try {
-            int equals = plainSetting(bytes);
-            if (equals >= 0) {
-                int key = bytes.position() + PLAIN_SET_BYTES;
-                return setting(Utf8.decode(bytes, key, equals), Utf8.decode(bytes, equals + 1, bytes.limit()));
-            }
-            return parse(Utf8.decode(bytes));
+            return parse(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(bytes.duplicate())
+                    .toString());
         } catch (CharacterCodingException notText) {
             return new Command("", Optional.empty(), List.of());
         }

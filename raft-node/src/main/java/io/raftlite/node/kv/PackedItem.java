@@ -72,7 +72,10 @@ final class PackedItem {
         if (isAscii(item)) {
             return withFootprint(item, MemoryFootprint.ofAscii(keyLength, valueLength));
         }
-        String text = Utf8.decode(command, equalsAt + 1, command.limit());
+        String text = StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(command.slice(equalsAt + 1, valueLength))
+                .toString();
         return withFootprint(item, MemoryFootprint.ofAscii(keyLength, 0) + MemoryFootprint.of(text));
     }
 
@@ -132,7 +135,11 @@ final class PackedItem {
     }
 
     private static boolean isAscii(byte[] item) {
-        return Utf8.isAscii(item, KEY_AT, valueAt(item) + valueLength(item));
+        int bits = 0;
+        for (int at = KEY_AT, end = valueAt(item) + valueLength(item); at < end; at++) {
+            bits |= item[at];
+        }
+        return bits >= 0;
     }
 
     /** Copies an item into the array of another one, and returns true, if it fits there without much waste. */

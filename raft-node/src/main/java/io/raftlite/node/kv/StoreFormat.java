@@ -22,7 +22,7 @@ final class StoreFormat {
         }
     }
 
-    /** Only a store of version 4 has binary values, so release 1.5 reads all others. */
+    /** Only a store of version 4 has binary values. */
     static void writeHeader(Header header, DataOutputStream out) throws IOException {
         out.writeInt(StoreBackup.MAGIC);
         out.writeByte(header.hasBinary() ? StoreBackup.BINARY_FORMAT : StoreBackup.TEXT_FORMAT);

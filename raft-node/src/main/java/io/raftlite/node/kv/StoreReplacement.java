@@ -57,8 +57,7 @@ public final class StoreReplacement {
     private StoreReplacement() {}
 
     /**
-     * Returns the command that precedes the chunks of the file, and changes nothing. Release 1.1 would ignore the
-     * chunks and keep its old keys; it halts at this command instead, and at a snapshot that has chunks.
+     * Returns the command that precedes the chunks of the file, and changes nothing.
      */
     public static ByteBuffer announcement() {
         return BinaryFields.of(CommandKind.REPLACEMENT.code(), out -> {});

@@ -106,7 +106,7 @@ public final class StateDirectory implements DatabaseStore {
         return Files.createTempDirectory(root, TEMPORARY);
     }
 
-    /** Adds the log time to a copy for a peer. Release 1.2 ignores that file. */
+    /** Adds the log time to a copy for a peer. */
     static void writeTime(Path copy, long timeMillis) throws IOException {
         Files.write(copy.resolve(TIME), Long.toString(timeMillis).getBytes(StandardCharsets.US_ASCII));
     }

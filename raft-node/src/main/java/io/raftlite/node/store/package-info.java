@@ -1,5 +1,5 @@
 /**
- * The key-value store on a node: {@link KeyValueNode} starts a member that runs it. The other classes are its routes and memory
+ * The key-value store on a node: its routes and memory
  * limits. They use the node's internal types, so they are no model for an application.
  *
  * <pre>

@@ -3,7 +3,7 @@
 const SVG = "http://www.w3.org/2000/svg";
 
 /* Characters that are invisible or reorder the text: control characters, bidi marks, lone surrogates. */
-export const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]|\p{Surrogate}/gu;
+export const UNSEEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu;
 
 export const byId = id => document.getElementById(id);
 

@@ -2,7 +2,7 @@
 
 import {byId, set, visible, write} from "./dom.js";
 import {briefName, fullName} from "./names.js";
-import {change, explain, hasRisen, isConflict, isWord, read} from "./store.js";
+import {change, explain, isConflict, read} from "./store.js";
 import {contentOf, decode, display, encode, formatFor, lineEndOf} from "./values.js";
 import {span} from "./words.js";
 
@@ -32,7 +32,7 @@ export function openEditor({item = null, folder = ""}, onSaved) {
   write(byId("name-start"), start && `in ${briefName(start)}`);
   write(save, "Save");
   byId("naming").hidden = item !== null;
-  byId("rise-row").hidden = byId("theirs").hidden = true;
+  byId("theirs").hidden = true;
   report("");
   showName();
   setSaving(false);
@@ -151,9 +151,8 @@ function isConfirmed(id) {
 async function submit(edit) {
   const key = edit.start + name.value;
   const value = content();
-  const rises = (!isWord(key) || value.base64 !== undefined) && !await hasRisen();
   const step = {set: key, ...value, ttl: await ttlToWrite(edit)};
-  if (draft !== edit || (edit.base?.leased && !isConfirmed("detach")) || (rises && !isConfirmed("rise"))) {
+  if (draft !== edit || (edit.base?.leased && !isConfirmed("detach"))) {
     return;
   }
   try {

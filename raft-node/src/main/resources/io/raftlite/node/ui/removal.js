@@ -3,14 +3,14 @@
 import {byId, html, set, visible, write} from "./dom.js";
 import {findLocks} from "./locks.js";
 import {briefName} from "./names.js";
-import {change, count, deletePrefix, explain, hasRisen, isConflict} from "./store.js";
+import {change, count, deletePrefix, explain, isConflict} from "./store.js";
 import {brief} from "./values.js";
 import {number, plural} from "./words.js";
 
 /* The question is asked once, so it searches further for locks than the live list does. */
 const LOCK_PAGES = 20;
 
-const [dialog, yes, result, rise] = ["removal", "removal-yes", "removal-result", "removal-rise"].map(byId);
+const [dialog, yes, result] = ["removal", "removal-yes", "removal-result"].map(byId);
 
 /* Deletes a key if it still has the version of this item. Calls `onDone` with a sentence. */
 export function removeKey(item, onDone) {
@@ -23,9 +23,9 @@ export function removeKey(item, onDone) {
 }
 
 export async function removeFolder(folder, onDone) {
-  const [keys, isRisen, found] = await Promise.all([count(folder), hasRisen(), findLocks(folder, {}, LOCK_PAGES)]);
+  const [keys, found] = await Promise.all([count(folder), findLocks(folder, {}, LOCK_PAGES)]);
   const effect = `This deletes every key that begins so, now ${plural(keys, "key")}, and cannot be undone.`;
-  ask({title: `Delete ${briefName(folder)}?`, effect, rises: !isRisen, warning: warningOf(found)},
+  ask({title: `Delete ${briefName(folder)}?`, effect, warning: warningOf(found)},
     async () => `Deleted ${plural(await deletePrefix(folder), "key")} in ${briefName(folder)}.`, onDone);
 }
 
@@ -43,19 +43,14 @@ function warningOf({locks, total, isPartial}) {
   ].filter(Boolean);
 }
 
-function ask({title, effect, rises = false, warning = []}, remove, onDone) {
+function ask({title, effect, warning = []}, remove, onDone) {
   byId("removal-locks").replaceChildren(...warning);
   byId("removal-locks").hidden = warning.length === 0;
   write(byId("removal-title"), title);
   write(byId("removal-effect"), effect);
   write(result, "");
-  byId("removal-rise-row").hidden = !rises;
-  rise.checked = false;
   yes.onclick = async () => {
-    if (rises && !rise.checked) {
-      write(result, "Nothing is deleted yet. Tick the box to go on.");
-      rise.focus();
-    } else if (!yes.hasAttribute("aria-disabled")) {
+    if (!yes.hasAttribute("aria-disabled")) {
       set(yes, "aria-disabled", "true");
       try {
         const sentence = await remove();

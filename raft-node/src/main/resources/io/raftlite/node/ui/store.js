@@ -2,8 +2,6 @@
 
 import {call, post} from "./api.js";
 
-/* The version of the store that has binary values, any text as a key, and deletes by prefix. */
-const EXTENDED = 4;
 
 const READ_TIMEOUT = 15_000;
 
@@ -46,11 +44,6 @@ export const change = (key, item, step) =>
   post("/api/v1/txn?binary=true", {if: [item ? {key, version: item.version} : {key, absent: true}], then: [step]});
 
 export const deletePrefix = async prefix => (await post("/api/v1/txn", {then: [{deletePrefix: prefix}]})).results[0].count;
-
-/* Whether release 1.5 takes this key. */
-export const isWord = key => !/[\s=\u001c-\u001f]/.test(key);
-
-export const hasRisen = async () => (await get("/api/v1/status")).versions?.inForce >= EXTENDED;
 
 export const isConflict = failure => failure.code === "compare-failed";
 

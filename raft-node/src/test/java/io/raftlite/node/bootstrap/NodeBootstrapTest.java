@@ -20,7 +20,6 @@ import io.raftlite.node.cli.Flags;
 import io.raftlite.node.config.GroupConfigs;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.Birth;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.ports.FreePorts;
 import java.nio.ByteBuffer;
@@ -70,7 +69,7 @@ class NodeBootstrapTest {
         flags.put("peers", B);
 
         assertThat(NodeBootstrap.check(config())).isEqualTo(cluster);
-        try (RaftNode again = KeyValueNode.start(config())) {
+        try (RaftNode again = RaftNode.start(config())) {
             assertThat(again.served().report().cluster()).isEqualTo(cluster);
         }
     }
@@ -82,7 +81,7 @@ class NodeBootstrapTest {
 
         flags.put("peers", B + "," + C);
 
-        assertThatThrownBy(() -> KeyValueNode.start(config()))
+        assertThatThrownBy(() -> RaftNode.start(config()))
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("]; first stop all new nodes")
                 .hasMessageContaining(
@@ -141,27 +140,27 @@ class NodeBootstrapTest {
     @Test
     void a_node_that_has_never_heard_of_a_leader_needs_the_peers_of_its_first_start() throws Exception {
         flags.put("peers", B + "," + C);
-        KeyValueNode.start(config()).close();
+        RaftNode.start(config()).close();
 
         flags.put("peers", B + "," + D);
 
-        assertThatThrownBy(() -> KeyValueNode.start(config()))
+        assertThatThrownBy(() -> RaftNode.start(config()))
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("move " + config().data() + " aside")
                 .hasMessageEndingWith("else start it with the flags of its first start");
         assertThatThrownBy(() -> NodeBootstrap.check(config())).hasMessageContaining("never had a leader");
         flags.put("peers", B + "," + C);
-        KeyValueNode.start(config()).close();
+        RaftNode.start(config()).close();
     }
 
     @Test
     void a_founder_that_has_voted_for_another_is_not_told_to_start_afresh_alone() throws Exception {
         flags.put("peers", B + "," + C);
-        KeyValueNode.start(config()).close();
+        RaftNode.start(config()).close();
         StoredVote.write(config().data(), NodeId.of(B));
         flags.put("peers", B + "," + D);
 
-        assertThatThrownBy(() -> KeyValueNode.start(config()))
+        assertThatThrownBy(() -> RaftNode.start(config()))
                 .hasMessageContaining("the flags of its first start, because it has voted for " + B)
                 .hasMessageNotContaining("move " + config().data());
     }
@@ -173,7 +172,7 @@ class NodeBootstrapTest {
             foundThenJoin(member);
             StoredVote.write(config().data(), votesForItself ? config().self() : NodeId.NONE);
 
-            assertThatThrownBy(() -> KeyValueNode.start(config()).close())
+            assertThatThrownBy(() -> RaftNode.start(config()).close())
                     .hasMessageContaining("move " + config().data() + " aside");
             assertThatThrownBy(() -> NodeBootstrap.check(config())).hasMessageContaining("first started as a founder");
         }
@@ -202,7 +201,7 @@ class NodeBootstrapTest {
     void an_empty_founder_stays_in_its_cluster_while_its_contact_is_down() throws Exception {
         flags.put("peers", B + "," + C);
         String cluster = config().clusterId();
-        KeyValueNode.start(config()).close();
+        RaftNode.start(config()).close();
         flags.remove("peers");
         flags.put("join", B);
 
@@ -241,7 +240,7 @@ class NodeBootstrapTest {
         String former = "http://localhost:" + flags.get("port");
         flags.put("port", String.valueOf(FreePorts.next()));
 
-        assertThatThrownBy(() -> KeyValueNode.start(config()))
+        assertThatThrownBy(() -> RaftNode.start(config()))
                 .hasMessageContaining("start it with address " + former)
                 .hasMessageContaining("raft-client members replace");
     }
@@ -252,14 +251,14 @@ class NodeBootstrapTest {
         try (OneNode other = OneNode.start("prod")) {
             flags.put("join", other.node().config().advertise().toString());
 
-            assertThatThrownBy(() -> KeyValueNode.start(config()))
+            assertThatThrownBy(() -> RaftNode.start(config()))
                     .isInstanceOf(NodeException.class)
                     .hasMessageContaining("belongs to cluster 'prod'")
                     .hasMessageContaining("of cluster 'raft'")
                     .hasMessageContaining("omit joining(...)");
         }
         // The node in --join may no longer exist, years after the first start.
-        try (RaftNode again = KeyValueNode.start(config())) {
+        try (RaftNode again = RaftNode.start(config())) {
             assertThat(again.served().report().cluster()).isEqualTo(cluster);
         }
     }
@@ -269,7 +268,7 @@ class NodeBootstrapTest {
         String contact = member.node().config().advertise().toString();
         flags.put("peers", contact + "," + B);
         String cluster = config().clusterId();
-        KeyValueNode.start(config()).close();
+        RaftNode.start(config()).close();
         flags.remove("peers");
         flags.remove("first-index");
         flags.put("join", contact);
@@ -277,7 +276,7 @@ class NodeBootstrapTest {
     }
 
     private void assertStartsIn(String cluster) throws Exception {
-        try (RaftNode node = KeyValueNode.start(config())) {
+        try (RaftNode node = RaftNode.start(config())) {
             assertThat(node.served().report().cluster()).isEqualTo(cluster);
         }
     }
@@ -289,7 +288,7 @@ class NodeBootstrapTest {
     }
 
     private RaftNode lead() throws Exception {
-        RaftNode node = KeyValueNode.start(config());
+        RaftNode node = RaftNode.start(config());
         // Members can be changed once the entry with this member's incarnation is committed.
         node.await(
                         status -> status.isLeader()

@@ -5,6 +5,7 @@ import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
@@ -150,7 +151,8 @@ public final class FakeCallContext implements CallContext {
 
     private static Status status(
             NodeId self, Status.RoleName role, NodeId leader, NodeId transferTarget, Configuration members) {
-        return new Status(
+        return Values.of(
+                Status.class,
                 self,
                 role,
                 1,

@@ -4,6 +4,7 @@ import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import io.raftlite.node.catalog.GroupEntry.Membership;
 import io.raftlite.node.catalog.LocalGroups.Local;
 import java.util.List;
@@ -123,7 +124,8 @@ final class FakeCopy {
     }
 
     Status status() {
-        return new Status(
+        return Values.of(
+                Status.class,
                 NodeId.of("A"),
                 isLeader ? Status.RoleName.LEADER : Status.RoleName.FOLLOWER,
                 1,

@@ -7,6 +7,7 @@ import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -77,7 +78,8 @@ class UnreportedMemberTest {
     }
 
     private static Status status(Configuration members, long index, long commitIndex) {
-        return new Status(
+        return Values.of(
+                Status.class,
                 SELF,
                 Status.RoleName.FOLLOWER,
                 1,

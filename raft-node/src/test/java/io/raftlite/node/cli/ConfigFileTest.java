@@ -64,8 +64,7 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void every_encoding_with_a_byte_order_mark_or_a_plain_beginning_is_read(String encoding) throws IOException {
-        assertThat(read(CLEAN.getBytes(Charset.forName(encoding)))).isEqualTo(READ);
+    void every_encoding_with_a_byte_order_mark_is_read(String encoding) throws IOException {
         assertThat(read(("\ufeff" + CLEAN).getBytes(Charset.forName(encoding)))).isEqualTo(READ);
     }
 
@@ -163,5 +162,11 @@ class ConfigFileTest {
                 .hasMessage("--config: cannot read " + directory + ": it is a directory");
         assertThat(refusal(new byte[2 << 20]))
                 .isEqualTo("--config: cannot read FILE: it is too large for a configuration file");
+    }
+
+    @Test
+    void utf_16_without_a_byte_order_mark_is_refused() {
+        assertThatThrownBy(() -> read(CLEAN.getBytes(StandardCharsets.UTF_16LE)))
+                .hasMessageContaining("save the file in UTF-8");
     }
 }

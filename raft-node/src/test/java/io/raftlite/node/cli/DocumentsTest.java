@@ -75,7 +75,8 @@ class DocumentsTest {
         List<List<String>> reported = new ArrayList<>();
         try (OneNode node = OneNode.start()) {
             for (Problem problem : Problem.values()) {
-                JsonObject json = document(problem.response("a detail", new MembershipView(node.node())));
+                JsonObject json = document(problem.response(
+                        "a detail", new MembershipView(node.node().served())));
                 reported.add(List.of(
                         code(problem.code()),
                         json.get("status").getAsString(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
+import io.raftlite.junit.Values;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.config.NodeConfigReader;
 import io.raftlite.node.config.Setting;
@@ -87,7 +88,8 @@ class NodeConfigReaderTest {
         URI self = URI.create("http://localhost:5000");
 
         assertThat(config())
-                .isEqualTo(new NodeConfig(
+                .isEqualTo(Values.of(
+                        NodeConfig.class,
                         "A",
                         NodeId.of("http://localhost:5000"),
                         "127.0.0.1",
@@ -100,14 +102,15 @@ class NodeConfigReaderTest {
                         Duration.ofMillis(100),
                         Duration.ofMillis(500),
                         Optional.empty(),
-                        result().config().tuning()));
+                        config().settings(),
+                        config().group()));
         assertThat(result().warnings()).isEmpty();
     }
 
     @Test
     void tokens_without_tls_are_for_clusters_on_one_machine() {
         with(Setting.TOKENS, "tokens.txt").with(Setting.PEERS, B);
-        assertThat((Object) config().tuning()).asString().contains("tokens=Optional[tokens.txt]");
+        assertThat(config().settings()).asString().contains("tokens=Optional[tokens.txt]");
         assertThat(result().warnings()).noneMatch(warning -> warning.contains("--tokens"));
 
         with(Setting.BIND, "0.0.0.0");
@@ -260,7 +263,8 @@ class NodeConfigReaderTest {
                 .config();
 
         assertThat(config)
-                .isEqualTo(new NodeConfig(
+                .isEqualTo(Values.of(
+                        NodeConfig.class,
                         "A",
                         NodeId.of("http://10.0.0.1:7000"),
                         "10.0.0.1",
@@ -273,7 +277,8 @@ class NodeConfigReaderTest {
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(2),
                         Optional.empty(),
-                        config().tuning()));
+                        config.settings(),
+                        config.group()));
         assertThat(config().toString())
                 .contains(
                         "snapshotBytes=20480, allowsLongLog=false, snapshotBytesPerSecond=1073741824, leaseReads=true, priority=7,"

@@ -9,7 +9,6 @@ import io.raftlite.node.config.NodeConfigReader;
 import io.raftlite.node.config.Setting;
 import io.raftlite.node.config.Settings;
 import io.raftlite.node.host.NodeSecurity;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.ports.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -159,7 +158,7 @@ class NodeProgramTest {
     void a_check_reports_what_a_start_would_refuse() throws Exception {
         int port = FreePorts.next();
         String line = "--id A --port " + port + " --data " + directory.resolve("data");
-        KeyValueNode.start(NodeConfigReader.read(
+        RaftNode.start(NodeConfigReader.read(
                         Settings.of(Map.of(
                                 Setting.ID, "A",
                                 Setting.PORT, String.valueOf(port),

@@ -8,6 +8,7 @@ import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
@@ -47,7 +48,8 @@ class CatalogProbeTest {
 
     private static Optional<String> choose(PeerReport... members) {
         NodeId self = NodeId.of("B");
-        Status own = new Status(
+        Status own = Values.of(
+                Status.class,
                 self,
                 Status.RoleName.FOLLOWER,
                 1,

@@ -11,11 +11,13 @@ import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
 import io.raftlite.http.Inbox;
+import io.raftlite.junit.Values;
 import io.raftlite.node.metrics.Meters;
 import io.raftlite.node.metrics.SlowCommandMonitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class EventRecorderTest {
@@ -46,7 +48,8 @@ class EventRecorderTest {
 
     private static Status status(
             RoleName role, long term, NodeId leader, Configuration members, long snapshot, Status.Peer... peers) {
-        return new Status(
+        return Values.of(
+                Status.class,
                 A,
                 role,
                 term,
@@ -67,11 +70,11 @@ class EventRecorderTest {
     }
 
     private static Status.Peer peer(NodeId id, Duration silence) {
-        return new Status.Peer(id, 10, 11, false, silence.toNanos());
+        return new Status.Peer(id, 10, 11, false, silence.toNanos(), OptionalLong.empty());
     }
 
     private static Status.Peer unheard(NodeId id) {
-        return new Status.Peer(id, 0, 11, false, Long.MAX_VALUE);
+        return new Status.Peer(id, 0, 11, false, Long.MAX_VALUE, OptionalLong.empty());
     }
 
     private void afterStep(Status status) {

@@ -6,6 +6,7 @@ import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,8 @@ class StateThrottleTest {
     private final StateThrottle throttle = new StateThrottle(status(1, 0), 0);
 
     private static Status status(long term, long commitIndex) {
-        return new Status(
+        return Values.of(
+                Status.class,
                 A,
                 Status.RoleName.LEADER,
                 term,

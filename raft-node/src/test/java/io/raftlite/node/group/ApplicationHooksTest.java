@@ -8,6 +8,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
+import io.raftlite.junit.Values;
 import io.raftlite.node.Leadership;
 import io.raftlite.node.calls.ReplicaCalls;
 import io.raftlite.node.metrics.LeaderTaskFailures;
@@ -70,7 +71,8 @@ class ApplicationHooksTest {
     private static Status status(
             RoleName role, long term, NodeId leader, long appliedIndex, NodeId target, NodeId... voters) {
         Configuration members = Configuration.ofVoters(List.of(voters));
-        return new Status(
+        return Values.of(
+                Status.class,
                 SELF,
                 role,
                 term,

@@ -6,6 +6,7 @@ import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ class SuccessorsTest {
 
     private static Status leader(Status.Peer... peers) {
         Configuration voters = Configuration.ofVoters(List.of(A, B, C));
-        return new Status(
+        return Values.of(
+                Status.class,
                 A,
                 Status.RoleName.LEADER,
                 1,

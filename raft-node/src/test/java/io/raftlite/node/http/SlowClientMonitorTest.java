@@ -52,7 +52,7 @@ class SlowClientMonitorTest {
     @BeforeEach
     void start() throws Exception {
         cluster = OneNode.start();
-        MembershipView members = new MembershipView(cluster.node());
+        MembershipView members = new MembershipView(cluster.node().served());
         ApiDispatcher dispatcher = new ApiDispatcher(
                 List.of(
                         new Route(Permission.READ, "GET", "/held", request -> done(large())),

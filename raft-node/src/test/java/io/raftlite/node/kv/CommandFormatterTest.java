@@ -73,11 +73,11 @@ class CommandFormatterTest {
             out.write(new byte[30]);
         });
 
-        assertThat(describe(Load.begin())).isEqualTo("LOAD begin");
+        assertThat(describe(OldLoad.begin())).isEqualTo("LOAD begin");
         assertThat(describe(batch)).isEqualTo("LOAD batch id=4 (30 bytes)");
-        assertThat(describe(Load.end(4, 2))).isEqualTo("LOAD end id=4 keys=2");
-        assertThat(describe(Load.endIfEmpty(4, 2))).isEqualTo("LOAD end if empty id=4 keys=2");
-        assertThat(describe(Load.endBesideLeases(4, 2))).isEqualTo("LOAD end beside leases id=4 keys=2");
+        assertThat(describe(OldLoad.end(4, 2))).isEqualTo("LOAD end id=4 keys=2");
+        assertThat(describe(OldLoad.endIfEmpty(4, 2))).isEqualTo("LOAD end if empty id=4 keys=2");
+        assertThat(describe(OldLoad.endBesideLeases(4, 2))).isEqualTo("LOAD end beside leases id=4 keys=2");
         assertThat(describe(Load.abandon(4))).isEqualTo("LOAD abandon id=4");
         assertThat(describe(StoreReplacement.announcement())).isEqualTo("RESTORE announce");
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -107,7 +108,7 @@ class KeyValueMachineTest {
                     case OPEN_LEASE -> LeaseCommand.open(7, 60_000);
                     case RENEW_LEASES -> LeaseCommand.renew(List.of(7L));
                     case END_LEASE -> LeaseCommand.end(7);
-                    case END_LOAD -> Load.endBesideLeases(7, 0);
+                    case END_LOAD -> OldLoad.endBesideLeases(7, 0);
                     case REPLACEMENT -> StoreReplacement.announcement();
                 };
         assertThat(CommandKind.of(command)).isEqualTo(kind);
@@ -341,12 +342,6 @@ class KeyValueMachineTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {-1, 0, Listing.MAX_ITEMS + 1})
-    void a_listing_beyond_the_limits_is_refused(int limit) {
-        assertThatThrownBy(() -> Query.list("", "", limit)).hasMessage("limit " + limit + " is not in 1..1000");
-    }
-
     @Test
     void texts_beyond_ascii_come_back_as_they_went_in() {
         apply("SET ключ=𝄞 ä\n\u0000");
@@ -373,7 +368,8 @@ class KeyValueMachineTest {
                         .as("seed %d, command %d: %s", seed, i, commands.get(i))
                         .isEqualTo(other.apply(i + 1L, bytes(commands.get(i))));
             }
-            assertThat(one.query(Query.list("", "", 1_000))).isEqualTo(other.query(Query.list("", "", 1_000)));
+            assertThat(one.query(new Scan("", "", 1_000, Set.of()).encoded()))
+                    .isEqualTo(other.query(new Scan("", "", 1_000, Set.of()).encoded()));
         }
     }
 
@@ -385,7 +381,7 @@ class KeyValueMachineTest {
 
         for (int i = 0; i < commands.size(); i++) {
             asked.query(Query.get("k" + i % 5));
-            asked.query(Query.list("k", "k1", 2));
+            asked.query(new Scan("k", "k1", 2, Set.of()).encoded());
             assertThat(asked.apply(i + 1L, bytes(commands.get(i))))
                     .isEqualTo(left.apply(i + 1L, bytes(commands.get(i))));
         }
@@ -424,7 +420,7 @@ class KeyValueMachineTest {
     }
 
     private Listing list(String prefix, String after, int limit) {
-        return Listing.decode(machine.query(Query.list(prefix, after, limit)));
+        return TestStore.list(machine, prefix, after, limit);
     }
 
     private void setAll(String... keys) {

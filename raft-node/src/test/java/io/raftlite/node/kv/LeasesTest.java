@@ -207,7 +207,7 @@ class LeasesTest {
         store.type(0, "SET b=2");
         store.type(0, "SET c=3");
 
-        restore(backup, Load::endBesideLeases);
+        restore(backup, OldLoad::endBesideLeases);
         assertThat(store.content()).containsExactly("b=1", "lock=x", "login=x");
 
         store.lease(2_000, TIME_PASSES);
@@ -224,7 +224,7 @@ class LeasesTest {
         store.lease(0, LeaseCommand.open(7, 5_000));
         store.execute(leased("a", 7), expiring("b", 2_000));
 
-        restore(backup, Load::endBesideLeases);
+        restore(backup, OldLoad::endBesideLeases);
         store.lease(6_000, TIME_PASSES);
 
         assertThat(store.content()).containsExactly("a=1", "b=1");
@@ -238,7 +238,7 @@ class LeasesTest {
         store.execute(leased("a", 7), expiring("t", 2_000));
         store.type(0, "SET b=1");
 
-        restore(store.snapshot(), Load::end);
+        restore(store.snapshot(), OldLoad::end);
         assertThat(store.content()).containsExactly("b=1");
 
         store.execute(leased("a", 7));
@@ -252,10 +252,10 @@ class LeasesTest {
 
     /** Replaces the keys by those of a snapshot, as the restore of a backup does. */
     private void restore(byte[] backup, End end) throws IOException {
-        Load.Batch keys = Load.reader(new ByteArrayInputStream(backup)).next(1_000);
-        store.lease(0, Load.begin());
+        OldLoad.Batch keys = OldLoad.reader(new ByteArrayInputStream(backup)).next(1_000);
+        store.lease(0, OldLoad.begin());
         long load = Reply.decode(store.machine.query(Query.load())).version();
-        store.lease(0, Load.batch(load, keys));
+        store.lease(0, OldLoad.batch(load, keys));
         store.lease(0, end.apply(load, keys.count()));
     }
 

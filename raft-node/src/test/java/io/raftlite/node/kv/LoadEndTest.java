@@ -24,10 +24,10 @@ class LoadEndTest {
         long id = load(backupOf("a=1"));
         apply(Command.set("mine", "1").encoded());
 
-        assertThat(apply(Load.endIfEmpty(id, 1))).isEqualTo(Outcome.NOT_EQUAL);
+        assertThat(apply(OldLoad.endIfEmpty(id, 1))).isEqualTo(Outcome.NOT_EQUAL);
 
         assertThat(keys()).containsExactly("mine");
-        assertThat(apply(Load.end(id, 1))).isEqualTo(Outcome.NOT_FOUND);
+        assertThat(apply(OldLoad.end(id, 1))).isEqualTo(Outcome.NOT_FOUND);
     }
 
     @Test
@@ -36,7 +36,7 @@ class LoadEndTest {
         long id = load(backupOf("a=1"));
         apply(Command.parse("DEL mine").encoded());
 
-        assertThat(apply(Load.endIfEmpty(id, 1))).isEqualTo(Outcome.OK);
+        assertThat(apply(OldLoad.endIfEmpty(id, 1))).isEqualTo(Outcome.OK);
 
         assertThat(keys()).containsExactly("a");
     }
@@ -44,12 +44,12 @@ class LoadEndTest {
     @Test
     void versions_are_the_indexes_of_the_commands_that_brought_the_keys() throws IOException {
         apply(Command.parse("a note").encoded());
-        long id = indexOf(Load.begin());
-        for (Load.Batch batch : batches(backupOf("a=1", "b=2"), 1)) {
-            apply(Load.batch(id, batch));
+        long id = indexOf(OldLoad.begin());
+        for (OldLoad.Batch batch : batches(backupOf("a=1", "b=2"), 1)) {
+            apply(OldLoad.batch(id, batch));
         }
 
-        apply(Load.end(id, 2));
+        apply(OldLoad.end(id, 2));
 
         assertThat(items()).containsExactly(new Listing.Item("a", "1", 3), new Listing.Item("b", "2", 4));
     }
@@ -58,8 +58,8 @@ class LoadEndTest {
     void end_of_no_load_does_not_empty_the_store() {
         apply(Command.set("mine", "1").encoded());
 
-        assertThatThrownBy(() -> machine.validate(Load.end(0, 0))).isInstanceOf(IllegalArgumentException.class);
-        assertThat(apply(Load.end(0, 0))).isEqualTo(Outcome.NOT_FOUND);
+        assertThatThrownBy(() -> machine.validate(OldLoad.end(0, 0))).isInstanceOf(IllegalArgumentException.class);
+        assertThat(apply(OldLoad.end(0, 0))).isEqualTo(Outcome.NOT_FOUND);
 
         assertThat(keys()).containsExactly("mine");
     }
@@ -68,15 +68,16 @@ class LoadEndTest {
     void largest_value_fits_into_a_batch_that_is_hardly_larger_than_its_command() throws IOException {
         String setting = "a=" + "v".repeat((1 << 20) - "SET a=".length());
 
-        Load.Batch batch = batches(backupOf(setting), 1).get(0);
+        OldLoad.Batch batch = batches(backupOf(setting), 1).get(0);
 
-        assertThat(Load.batch(1, batch).remaining()).isLessThan((1 << 20) + 64);
+        assertThat(OldLoad.batch(1, batch).remaining()).isLessThan((1 << 20) + 64);
     }
 
     @Test
     void command_with_a_byte_too_few_or_too_many_never_enters_the_log() throws IOException {
-        Load.Batch batch = batches(backupOf("a=1"), 1).get(0);
-        for (ByteBuffer command : List.of(Load.begin(), Load.batch(4, batch), Load.end(4, 1), Load.endIfEmpty(4, 1))) {
+        OldLoad.Batch batch = batches(backupOf("a=1"), 1).get(0);
+        for (ByteBuffer command :
+                List.of(OldLoad.begin(), OldLoad.batch(4, batch), OldLoad.end(4, 1), OldLoad.endIfEmpty(4, 1))) {
             byte[] whole = new byte[command.remaining()];
             command.duplicate().get(whole);
             machine.validate(command);
@@ -94,7 +95,7 @@ class LoadEndTest {
     @Test
     void whatever_may_enter_the_log_can_be_applied() throws IOException {
         byte[] template = new byte[64];
-        ByteBuffer batch = Load.batch(1, batches(backupOf("a=1"), 1).get(0));
+        ByteBuffer batch = OldLoad.batch(1, batches(backupOf("a=1"), 1).get(0));
         batch.get(template, 0, batch.limit());
         int passed = 0;
         for (long seed = 1; seed <= 5_000; seed++) {
@@ -117,9 +118,9 @@ class LoadEndTest {
 
     /** Loads a whole backup, without the command that ends the load. */
     private long load(byte[] backup) throws IOException {
-        long id = indexOf(Load.begin());
-        for (Load.Batch batch : batches(backup, 1_000)) {
-            apply(Load.batch(id, batch));
+        long id = indexOf(OldLoad.begin());
+        for (OldLoad.Batch batch : batches(backup, 1_000)) {
+            apply(OldLoad.batch(id, batch));
         }
         return id;
     }
@@ -145,17 +146,17 @@ class LoadEndTest {
         return out.toByteArray();
     }
 
-    private static List<Load.Batch> batches(byte[] backup, long maxBytes) throws IOException {
-        Load.Reader reader = Load.reader(new ByteArrayInputStream(backup));
-        List<Load.Batch> batches = new ArrayList<>();
-        for (Load.Batch batch = reader.next(maxBytes); batch.count() > 0; batch = reader.next(maxBytes)) {
+    private static List<OldLoad.Batch> batches(byte[] backup, long maxBytes) throws IOException {
+        OldLoad.Reader reader = OldLoad.reader(new ByteArrayInputStream(backup));
+        List<OldLoad.Batch> batches = new ArrayList<>();
+        for (OldLoad.Batch batch = reader.next(maxBytes); batch.count() > 0; batch = reader.next(maxBytes)) {
             batches.add(batch);
         }
         return batches;
     }
 
     private List<Listing.Item> items() {
-        return Listing.decode(machine.query(Query.list("", "", 1_000))).items();
+        return TestStore.list(machine, "", "", 1_000).items();
     }
 
     private List<String> keys() {

@@ -86,11 +86,11 @@ class LoadTest {
         set(machine, "old", "x");
         long id = begin();
 
-        assertThat(outcome(Load.batch(id, batch("a", "1")))).isEqualTo(Reply.Outcome.OK);
-        assertThat(outcome(Load.batch(id, batch("b", "2")))).isEqualTo(Reply.Outcome.OK);
+        assertThat(outcome(OldLoad.batch(id, batch("a", "1")))).isEqualTo(Reply.Outcome.OK);
+        assertThat(outcome(OldLoad.batch(id, batch("b", "2")))).isEqualTo(Reply.Outcome.OK);
         assertThat(get(machine, "old")).isEqualTo("x");
         assertThat(get(machine, "a")).isEmpty();
-        assertThat(outcome(Load.end(id, 2))).isEqualTo(Reply.Outcome.OK);
+        assertThat(outcome(OldLoad.end(id, 2))).isEqualTo(Reply.Outcome.OK);
 
         assertThat(get(machine, "old")).isEmpty();
         assertThat(get(machine, "a")).isEqualTo("1");
@@ -100,13 +100,13 @@ class LoadTest {
     @Test
     void begin_drops_a_load_that_has_not_ended() throws IOException {
         long first = begin();
-        outcome(Load.batch(first, batch("a", "1")));
+        outcome(OldLoad.batch(first, batch("a", "1")));
 
         long second = begin();
 
-        assertThat(outcome(Load.batch(first, batch("b", "2")))).isEqualTo(Reply.Outcome.NOT_FOUND);
-        assertThat(outcome(Load.end(first, 1))).isEqualTo(Reply.Outcome.NOT_FOUND);
-        assertThat(outcome(Load.end(second, 0))).isEqualTo(Reply.Outcome.OK);
+        assertThat(outcome(OldLoad.batch(first, batch("b", "2")))).isEqualTo(Reply.Outcome.NOT_FOUND);
+        assertThat(outcome(OldLoad.end(first, 1))).isEqualTo(Reply.Outcome.NOT_FOUND);
+        assertThat(outcome(OldLoad.end(second, 0))).isEqualTo(Reply.Outcome.OK);
         assertThat(get(machine, "a")).isEmpty();
     }
 
@@ -114,29 +114,29 @@ class LoadTest {
     void load_that_ends_with_another_number_of_keys_changes_nothing() throws IOException {
         set(machine, "old", "x");
         long id = begin();
-        outcome(Load.batch(id, batch("a", "1")));
+        outcome(OldLoad.batch(id, batch("a", "1")));
 
-        assertThat(outcome(Load.end(id, 2))).isEqualTo(Reply.Outcome.NOT_FOUND);
+        assertThat(outcome(OldLoad.end(id, 2))).isEqualTo(Reply.Outcome.NOT_FOUND);
 
         assertThat(get(machine, "old")).isEqualTo("x");
-        assertThat(outcome(Load.end(id, 1))).isEqualTo(Reply.Outcome.NOT_FOUND);
+        assertThat(outcome(OldLoad.end(id, 1))).isEqualTo(Reply.Outcome.NOT_FOUND);
     }
 
     @Test
     void batch_that_comes_twice_counts_once() throws IOException {
         long id = begin();
-        outcome(Load.batch(id, batch("a", "1")));
-        outcome(Load.batch(id, batch("a", "1")));
+        outcome(OldLoad.batch(id, batch("a", "1")));
+        outcome(OldLoad.batch(id, batch("a", "1")));
 
-        assertThat(outcome(Load.end(id, 1))).isEqualTo(Reply.Outcome.OK);
+        assertThat(outcome(OldLoad.end(id, 1))).isEqualTo(Reply.Outcome.OK);
     }
 
     @Test
     void load_without_a_begin_changes_nothing() throws IOException {
         set(machine, "old", "x");
 
-        assertThat(outcome(Load.batch(7, batch("a", "1")))).isEqualTo(Reply.Outcome.NOT_FOUND);
-        assertThat(outcome(Load.end(7, 0))).isEqualTo(Reply.Outcome.NOT_FOUND);
+        assertThat(outcome(OldLoad.batch(7, batch("a", "1")))).isEqualTo(Reply.Outcome.NOT_FOUND);
+        assertThat(outcome(OldLoad.end(7, 0))).isEqualTo(Reply.Outcome.NOT_FOUND);
 
         assertThat(get(machine, "old")).isEqualTo("x");
     }
@@ -144,11 +144,11 @@ class LoadTest {
     @Test
     void load_that_goes_on_is_part_of_a_snapshot() throws IOException {
         long id = begin();
-        outcome(Load.batch(id, batch("a", "1")));
+        outcome(OldLoad.batch(id, batch("a", "1")));
         KeyValueMachine restored = new KeyValueMachine();
         restored.restore(new ByteArrayInputStream(written(machine)));
 
-        restored.apply(++index, Load.end(id, 1));
+        restored.apply(++index, OldLoad.end(id, 1));
 
         assertThat(get(restored, "a")).isEqualTo("1");
     }
@@ -156,7 +156,7 @@ class LoadTest {
     @Test
     void damaged_batch_is_an_error() throws IOException {
         long id = begin();
-        ByteBuffer damaged = Load.batch(id, batch("a", "1"));
+        ByteBuffer damaged = OldLoad.batch(id, batch("a", "1"));
         damaged.limit(damaged.limit() - 1);
 
         assertThatThrownBy(() -> machine.apply(++index, damaged)).isInstanceOf(UncheckedIOException.class);
@@ -167,7 +167,7 @@ class LoadTest {
         for (int i = 0; i < 10; i++) {
             set(machine, "k" + i, "x".repeat(100));
         }
-        Load.Reader reader = Load.reader(new ByteArrayInputStream(written(machine)));
+        OldLoad.Reader reader = OldLoad.reader(new ByteArrayInputStream(written(machine)));
 
         assertThat(reader.next(1).count()).isEqualTo(1);
         assertThat(reader.next(300).count()).isEqualTo(3);
@@ -181,7 +181,7 @@ class LoadTest {
         set(machine, "b", "x".repeat(1_000));
         set(machine, "c", "\u20ac".repeat(100));
         set(machine, "d", "x");
-        Load.Reader reader = Load.reader(new ByteArrayInputStream(written(machine)));
+        OldLoad.Reader reader = OldLoad.reader(new ByteArrayInputStream(written(machine)));
 
         assertThat(reader.next(300).count()).isEqualTo(1);
         assertThat(reader.next(300).count()).isEqualTo(1);
@@ -196,7 +196,7 @@ class LoadTest {
         byte[] before = written(machine);
         long held = machine.heldBytes();
         long id = begin();
-        outcome(Load.batch(id, batch("a", "1")));
+        outcome(OldLoad.batch(id, batch("a", "1")));
         assertThat(machine.heldBytes()).isGreaterThan(held);
 
         assertThat(outcome(Load.abandon(id))).isEqualTo(Reply.Outcome.NOT_FOUND);
@@ -215,8 +215,8 @@ class LoadTest {
 
     @Test
     void only_commands_of_a_load_are_reserved() {
-        assertThat(Load.isReserved(Load.begin())).isTrue();
-        assertThat(Load.isReserved(Load.end(1, 0))).isTrue();
+        assertThat(Load.isReserved(OldLoad.begin())).isTrue();
+        assertThat(Load.isReserved(OldLoad.end(1, 0))).isTrue();
         assertThat(Load.isReserved(ByteBuffer.wrap("SET a=1".getBytes(StandardCharsets.UTF_8))))
                 .isFalse();
         assertThat(Load.isReserved(ByteBuffer.wrap(new byte[] {(byte) 0xFF}))).isFalse();
@@ -224,28 +224,31 @@ class LoadTest {
 
     @Test
     void reserved_command_that_cannot_be_applied_never_enters_the_log() throws IOException {
-        ByteBuffer cut = Load.batch(1, batch("a", "1"));
+        ByteBuffer cut = OldLoad.batch(1, batch("a", "1"));
         cut.limit(cut.limit() - 1);
         for (ByteBuffer damaged : new ByteBuffer[] {
-            Load.begin().limit(4), Load.end(1, 0).limit(20), cut, Load.begin().put(4, (byte) 9)
+            OldLoad.begin().limit(4),
+            OldLoad.end(1, 0).limit(20),
+            cut,
+            OldLoad.begin().put(4, (byte) 9)
         }) {
             assertThatThrownBy(() -> machine.validate(damaged)).isInstanceOf(IllegalArgumentException.class);
         }
 
-        machine.validate(Load.begin());
-        machine.validate(Load.batch(1, batch("a", "1")));
-        machine.validate(Load.end(1, 0));
+        machine.validate(OldLoad.begin());
+        machine.validate(OldLoad.batch(1, batch("a", "1")));
+        machine.validate(OldLoad.end(1, 0));
     }
 
     private long begin() {
-        assertThat(outcome(Load.begin())).isEqualTo(Reply.Outcome.OK);
+        assertThat(outcome(OldLoad.begin())).isEqualTo(Reply.Outcome.OK);
         return index;
     }
 
-    private static Load.Batch batch(String key, String value) throws IOException {
+    private static OldLoad.Batch batch(String key, String value) throws IOException {
         KeyValueMachine source = new KeyValueMachine();
         set(source, key, value);
-        return Load.reader(new ByteArrayInputStream(written(source))).next(1);
+        return OldLoad.reader(new ByteArrayInputStream(written(source))).next(1);
     }
 
     private Reply.Outcome outcome(ByteBuffer command) {

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A store whose commands get an index and a time, and which records its changes as {@code index key=value}. */
@@ -54,8 +55,7 @@ final class TestStore implements ChangeListener {
 
     /** Returns the keys with their values, as {@code key=value}. */
     List<String> content() {
-        ByteBuffer all = machine.query(Query.list("", "", Listing.MAX_ITEMS));
-        return Listing.decode(all).items().stream()
+        return list(machine, "", "", Listing.MAX_ITEMS).items().stream()
                 .map(item -> item.key() + "=" + item.value())
                 .toList();
     }
@@ -77,5 +77,14 @@ final class TestStore implements ChangeListener {
         other.machine.restore(index, new ByteArrayInputStream(snapshot));
         other.lastIndex = index;
         return other;
+    }
+
+    static Listing list(KeyValueMachine machine, String prefix, String after, int limit) {
+        Page page = Page.decode(machine.query(new Scan(prefix, after, limit, Set.of()).encoded()));
+        return new Listing(
+                page.items().stream()
+                        .map(item -> new Listing.Item(item.key(), item.value().text(), item.version()))
+                        .toList(),
+                page.more());
     }
 }

@@ -9,6 +9,7 @@ import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
 import io.raftlite.http.Security;
+import io.raftlite.junit.Values;
 import io.raftlite.node.calls.FakeCallContext;
 import io.raftlite.node.port.HttpServer;
 import io.raftlite.ports.FreePorts;
@@ -95,7 +96,8 @@ class MemberRegistrationTest {
     void a_node_that_moved_asks_only_nodes_with_its_log(long logId, long disk, int requests) throws IOException {
         Configuration members =
                 new Configuration(List.of(new Member(D, "http://before", Member.Kind.VOTER, 1)), List.of(), 0, 11);
-        Status moved = new Status(
+        Status moved = Values.of(
+                Status.class,
                 D,
                 RoleName.FOLLOWER,
                 1,

@@ -10,6 +10,7 @@ import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
 import io.raftlite.http.Inbox;
+import io.raftlite.junit.Values;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +32,8 @@ class MetersTest {
     });
 
     private static Status status(RoleName role, NodeId leader, long last, long commit, long applied) {
-        return new Status(
+        return Values.of(
+                Status.class,
                 A,
                 role,
                 1,

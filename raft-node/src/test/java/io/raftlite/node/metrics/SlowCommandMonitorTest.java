@@ -10,10 +10,12 @@ import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.junit.Values;
 import io.raftlite.version.RunningEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +40,8 @@ class SlowCommandMonitorTest {
 
     private static Status status(
             Status.RoleName role, long last, long durable, long commit, long applied, Status.Peer... peers) {
-        return new Status(
+        return Values.of(
+                Status.class,
                 A,
                 role,
                 1,
@@ -59,7 +62,7 @@ class SlowCommandMonitorTest {
     }
 
     private static Status.Peer peer(NodeId id, long match, long silentMillis) {
-        return new Status.Peer(id, match, match + 1, false, silentMillis * MILLI);
+        return new Status.Peer(id, match, match + 1, false, silentMillis * MILLI, OptionalLong.empty());
     }
 
     /** Takes the same status at two moments, and returns the explanation after the second. */

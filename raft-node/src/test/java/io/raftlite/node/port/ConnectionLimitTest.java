@@ -49,7 +49,7 @@ class ConnectionLimitTest {
         logger.addAppender(log);
         cluster = OneNode.start();
         port = FreePorts.next();
-        MembershipView members = new MembershipView(cluster.node());
+        MembershipView members = new MembershipView(cluster.node().served());
         ApiDispatcher pages = new ApiDispatcher(
                 List.of(
                         new Route(Permission.READ, "GET", "/path", request -> done()),
@@ -104,7 +104,8 @@ class ConnectionLimitTest {
 
             assertThat(ask(holder, "/api/v1/leases/renew")).startsWith("HTTP/1.1 200");
             assertThat(ask(other, "/path")).startsWith("HTTP/1.1 503");
-            assertThat(new MembershipView(cluster.node()).overload().totals()).containsEntry(Limit.CONNECTIONS, 1L);
+            assertThat(new MembershipView(cluster.node().served()).overload().totals())
+                    .containsEntry(Limit.CONNECTIONS, 1L);
         }
     }
 

@@ -190,7 +190,7 @@ class NodeDatabaseTest {
                 .state();
         add(state, 1);
 
-        assertThatThrownBy(() -> state.replace(2, InputStream.nullInputStream()))
+        assertThatThrownBy(() -> state.replace(new ApplyContext(2, 0, 1), 1, InputStream.nullInputStream()))
                 .isInstanceOf(IOException.class);
 
         assertThat(calls).startsWith("sync", "close");
@@ -202,7 +202,7 @@ class NodeDatabaseTest {
 
         stopDuring(database, () -> {
             try {
-                database.state().replace(1, InputStream.nullInputStream());
+                database.state().replace(new ApplyContext(1, 0, 1), 1, InputStream.nullInputStream());
             } catch (IOException refused) {
                 // The applier continues after a refused backup.
             }
@@ -210,7 +210,7 @@ class NodeDatabaseTest {
         });
 
         DurableState next = open(new DurableSum(true)).state();
-        next.replace(1, new ByteArrayInputStream(new byte[Long.BYTES]));
+        next.replace(new ApplyContext(1, 0, 1), 1, new ByteArrayInputStream(new byte[Long.BYTES]));
         assertThat(next.commitIndex()).isEqualTo(1);
     }
 }

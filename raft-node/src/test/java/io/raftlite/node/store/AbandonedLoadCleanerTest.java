@@ -4,7 +4,7 @@ import static io.raftlite.node.store.ApiResponses.good;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.kv.KeyValueMachine;
-import io.raftlite.node.kv.Load;
+import io.raftlite.node.kv.OldLoad;
 import io.raftlite.replica.Origin;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -35,10 +35,10 @@ class AbandonedLoadCleanerTest {
         source.apply(1, ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8)));
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         source.snapshot().writeTo(content);
-        Load.Batch batch =
-                Load.reader(new ByteArrayInputStream(content.toByteArray())).next(1);
-        long id = submit(Load.begin());
-        submit(Load.batch(id, batch));
+        OldLoad.Batch batch =
+                OldLoad.reader(new ByteArrayInputStream(content.toByteArray())).next(1);
+        long id = submit(OldLoad.begin());
+        submit(OldLoad.batch(id, batch));
     }
 
     private long submit(ByteBuffer command) {
@@ -53,7 +53,7 @@ class AbandonedLoadCleanerTest {
     void a_new_leader_ends_the_load_of_one_before_it() throws Exception {
         bringSome();
 
-        new AbandonedLoadCleaner(cluster.node()).abandon();
+        new AbandonedLoadCleaner(cluster.node().served()).abandon();
 
         assertThat(snapshotBytes()).isLessThan(10_000);
     }

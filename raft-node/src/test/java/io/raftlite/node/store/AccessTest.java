@@ -104,10 +104,10 @@ class AccessTest {
         Files.write(file, lines);
         int one = FreePorts.next();
         int other = FreePorts.next();
-        leader = KeyValueNode.start(Flags.config(flags("A", one, other)));
+        leader = RaftNode.start(Flags.config(flags("A", one, other)));
         Map<String, String> flags = flags("B", other, one);
         flags.put("priority", "0");
-        follower = KeyValueNode.start(Flags.config(flags));
+        follower = RaftNode.start(Flags.config(flags));
         application = RaftNode.start(
                 Flags.config(flags("C", FreePorts.next(), 0)), Machines.named("C"), AccessTest::withPage);
         StableLeader.elect(leader);
@@ -245,13 +245,14 @@ class AccessTest {
     }
 
     static Stream<Served> served() {
-        List<Route> store =
-                KeyValueRoutes.of(leader, Machines.named("A"), directory).routes();
+        List<Route> store = KeyValueRoutes.of(leader.served(), Machines.named("A"), directory)
+                .routes();
         return Stream.of(
                 new Served(leader, store),
                 new Served(follower, store),
                 new Served(
-                        application, new NodeApi(application, directory, MemoryBudgets.ofHeap(), List::of).routes()));
+                        application,
+                        new NodeApi(application.served(), directory, MemoryBudgets.ofHeap(), List::of).routes()));
     }
 
     @ParameterizedTest
@@ -938,7 +939,7 @@ class AccessTest {
     void a_refused_web_page_is_a_line_in_the_log() throws Exception {
         List<String> lines;
         // The other nodes have just logged a line about unauthenticated clients at this address.
-        try (RaftNode fresh = KeyValueNode.start(Flags.config(flags("A", FreePorts.next(), 0)))) {
+        try (RaftNode fresh = RaftNode.start(Flags.config(flags("A", FreePorts.next(), 0)))) {
             HttpRequest page = HttpRequest.newBuilder(URI.create(fresh.config().advertise() + "/api/v1/status"))
                     .header("Origin", "http://example.org")
                     .build();

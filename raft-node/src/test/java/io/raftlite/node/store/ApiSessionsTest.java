@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.raftlite.node.api.MembershipView;
-import io.raftlite.node.kv.Load;
+import io.raftlite.node.kv.OldLoad;
 import io.raftlite.node.route.ApiResponse;
 import io.raftlite.node.route.Problem;
 import java.net.http.HttpResponse;
@@ -167,7 +167,7 @@ class ApiSessionsTest {
     @Test
     void bytes_that_only_a_restore_may_send_are_refused() throws Exception {
         // FF 'L' 'O' 'A' and 1, the begin of a load.
-        assertThat(Load.begin()).isEqualTo(ByteBuffer.wrap(new byte[] {(byte) 0xff, 'L', 'O', 'A', 1}));
+        assertThat(OldLoad.begin()).isEqualTo(ByteBuffer.wrap(new byte[] {(byte) 0xff, 'L', 'O', 'A', 1}));
 
         HttpResponse<String> response = cluster.send("POST", "/submit", "{\"data\":\"/0xPQQE=\"}");
 
@@ -224,7 +224,7 @@ class ApiSessionsTest {
     @Test
     void the_document_of_a_redirection_says_307() {
         ApiResponse response = Problem.NOT_LEADER.redirect(
-                "elsewhere", new MembershipView(cluster.node()), "http://localhost:1/submit");
+                "elsewhere", new MembershipView(cluster.node().served()), "http://localhost:1/submit");
 
         assertThat(response.status()).isEqualTo(307);
         assertThat(response.headers()).containsEntry("Location", "http://localhost:1/submit");

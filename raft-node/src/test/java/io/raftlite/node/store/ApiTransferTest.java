@@ -45,7 +45,7 @@ class ApiTransferTest {
 
     @Test
     void a_node_without_a_leader_says_so_before_the_backup_comes() throws Exception {
-        try (RaftNode alone = KeyValueNode.start(Flags.config(
+        try (RaftNode alone = RaftNode.start(Flags.config(
                         "id",
                         "A",
                         "port",
@@ -72,7 +72,7 @@ class ApiTransferTest {
         try (OneNode cluster = OneNode.start()) {
             ApiDispatcher dispatcher = new ApiDispatcher(
                     List.of(route),
-                    new MembershipView(cluster.node()),
+                    new MembershipView(cluster.node().served()),
                     cluster.memoryBudgets(),
                     Path.of("no/such/directory"));
             Undertow server = Undertow.builder()

@@ -62,7 +62,7 @@ class ClientKeysTest {
                     .electionTimeout(StableLeader.ELECTION_TIMEOUT)
                     .inMemory()
                     .build();
-            nodes.put(id, KeyValueNode.start(config));
+            nodes.put(id, RaftNode.start(config));
         }
         leader = nodes.get("A");
         StableLeader.elect(leader);

@@ -50,7 +50,7 @@ class DashboardTest {
         Files.writeString(
                 tokens,
                 TokenLine.of(rights, TokenLine.newToken(), Optional.empty()).text());
-        guarded = KeyValueNode.start(Flags.config(
+        guarded = RaftNode.start(Flags.config(
                 "id", "A", "port", String.valueOf(FreePorts.next()), "in-memory", "true", "tokens", tokens.toString()));
     }
 

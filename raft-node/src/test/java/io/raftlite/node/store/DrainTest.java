@@ -42,7 +42,7 @@ class DrainTest {
                 .inMemory()
                 .drain(Duration.ofMinutes(1))
                 .build();
-        RaftNode node = KeyValueNode.start(config);
+        RaftNode node = RaftNode.start(config);
         node.ready().join();
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
         assertThat(put("1").headers().firstValue("Connection")).isNotEqualTo(Optional.of("close"));

@@ -101,7 +101,7 @@ class EveryNodeTest {
                 .priority(0)
                 .electionTimeout(ELECTION_TIMEOUT)
                 .build();
-        try (RaftNode leader = KeyValueNode.start(Flags.config(
+        try (RaftNode leader = RaftNode.start(Flags.config(
                         "id",
                         "A",
                         "port",
@@ -112,7 +112,7 @@ class EveryNodeTest {
                         "true",
                         "election-timeout",
                         ELECTION_TIMEOUT.toMillis() + "ms"));
-                RaftNode follower = KeyValueNode.start(program)) {
+                RaftNode follower = RaftNode.start(program)) {
             leader.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             follower.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(leader.status().isLeader()).isTrue();

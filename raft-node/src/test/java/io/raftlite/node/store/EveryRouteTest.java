@@ -70,7 +70,7 @@ class EveryRouteTest {
         }
         HeldCertificate own = certificate("A", "localhost");
         URI address = URI.create("https://localhost:" + FreePorts.next());
-        node = KeyValueNode.start(NodeConfig.builder("routes", "A", Map.of("A", address))
+        node = RaftNode.start(NodeConfig.builder("routes", "A", Map.of("A", address))
                 .tls(new TlsConfig(
                         Files.writeString(directory.resolve("A.pem"), own.certificatePem()),
                         Files.writeString(directory.resolve("A.key"), own.privateKeyPkcs8Pem()),
@@ -83,7 +83,8 @@ class EveryRouteTest {
                 .inMemory()
                 .build());
         node.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-        routes = KeyValueRoutes.of(node, Machines.named("A"), directory).routes();
+        routes =
+                KeyValueRoutes.of(node.served(), Machines.named("A"), directory).routes();
     }
 
     @AfterAll

@@ -45,7 +45,7 @@ class LeaseQuotasTest {
     @BeforeEach
     void start() throws Exception {
         node = OneNode.start();
-        leases = new LeaseQuotas(this::ask, new MembershipView(node.node()), ofNode, () -> now);
+        leases = new LeaseQuotas(this::ask, new MembershipView(node.node().served()), ofNode, () -> now);
         assertThat(open(ALL)).isEqualTo(200);
     }
 
@@ -105,7 +105,7 @@ class LeaseQuotasTest {
         ALL.forEach(lease -> other.apply(lease, LeaseCommand.open(lease, 60_000)));
         return new LeaseQuotas(
                 query -> CompletableFuture.completedFuture(Listing.decode(other.query(query))),
-                new MembershipView(node.node()),
+                new MembershipView(node.node().served()),
                 ofNode,
                 () -> now);
     }

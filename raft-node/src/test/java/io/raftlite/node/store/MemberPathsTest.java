@@ -46,7 +46,7 @@ class MemberPathsTest {
 
     /** The page may come from the node's own address, if its name was made to resolve to it. */
     @ParameterizedTest
-    @ValueSource(strings = {"POST /raft/v1/calls", "POST /append_entries", "GET /stream/control", "GET /snapshot/1-1"})
+    @ValueSource(strings = {"POST /raft/v1/calls", "POST /append_entries", "GET /snapshot/1-1"})
     void a_web_page_cannot_act_as_a_member(String request) throws Exception {
         for (String[] page : List.of(
                 new String[] {"Host: localhost", "Origin: http://localhost"},

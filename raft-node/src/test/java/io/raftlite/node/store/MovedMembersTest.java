@@ -85,7 +85,7 @@ class MovedMembersTest {
 
         URI address = URI.create("http://localhost:" + FreePorts.next());
         RaftNode joiner =
-                KeyValueNode.start(NodeConfig.joining("D", address, URI.create("http://localhost:" + ports.get("A")))
+                RaftNode.start(NodeConfig.joining("D", address, URI.create("http://localhost:" + ports.get("A")))
                         .data(directory.resolve("D"))
                         .build());
         nodes.put("D", joiner);
@@ -110,7 +110,7 @@ class MovedMembersTest {
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("already runs at http://localhost:" + port);
 
-        RaftNode copy = KeyValueNode.start(config("C", "copy", "http://localhost:" + port));
+        RaftNode copy = RaftNode.start(config("C", "copy", "http://localhost:" + port));
         try (copy) {
             assertThatThrownBy(() -> copy.stopped().get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)
@@ -135,7 +135,7 @@ class MovedMembersTest {
         Handover.to(moved);
 
         int current = ports.put("C", old);
-        try (RaftNode copy = KeyValueNode.start(config("C", "old", "http://localhost:" + old))) {
+        try (RaftNode copy = RaftNode.start(config("C", "old", "http://localhost:" + old))) {
             start("A", "A");
             ports.put("C", current);
 
@@ -178,7 +178,7 @@ class MovedMembersTest {
     }
 
     private void start(String name, String data) throws Exception {
-        nodes.put(name, KeyValueNode.start(config(name, data, "http://localhost:" + ports.get(name))));
+        nodes.put(name, RaftNode.start(config(name, data, "http://localhost:" + ports.get(name))));
     }
 
     private NodeConfig config(String name, String data, String advertise) {

@@ -137,7 +137,7 @@ public final class OneNode implements AutoCloseable {
     static RaftNode startNode(NodeConfig config, StoreMachine machine) throws Exception {
 
         RaftNode started = RaftNode.start(
-                config, machine, (node, api) -> KeyValueRoutes.of(node, machine, config.spoolDirectory()));
+                config, machine, (node, api) -> KeyValueRoutes.of(node.served(), machine, config.spoolDirectory()));
         var unused = started.stopped().whenComplete((done, failure) -> machine.release());
         return started;
     }
@@ -169,13 +169,14 @@ public final class OneNode implements AutoCloseable {
 
     /** Returns the routes that every node has. */
     public List<Route> nodeRoutes() {
-        return new NodeApi(node, Path.of(System.getProperty("java.io.tmpdir")), MemoryBudgets.ofHeap(), List::of)
+        return new NodeApi(
+                        node.served(), Path.of(System.getProperty("java.io.tmpdir")), MemoryBudgets.ofHeap(), List::of)
                 .routes();
     }
 
     /** Returns a second set of this node's routes. Its watches replace those that the node serves over HTTP. */
     public List<Route> routes() {
-        return KeyValueRoutes.of(node, machine, Path.of(System.getProperty("java.io.tmpdir")))
+        return KeyValueRoutes.of(node.served(), machine, Path.of(System.getProperty("java.io.tmpdir")))
                 .routes();
     }
 

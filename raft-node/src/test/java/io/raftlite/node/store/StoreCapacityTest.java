@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.kv.EquivalentCommands;
-import io.raftlite.node.kv.Load;
+import io.raftlite.node.kv.OldLoad;
 import io.raftlite.node.route.Problem;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Step;
@@ -38,7 +38,7 @@ class StoreCapacityTest {
         for (String other : List.of("DEL a b", "a note")) {
             assertThatCode(() -> capacity.requireCapacity(command(other))).doesNotThrowAnyException();
         }
-        assertThatCode(() -> capacity.requireCapacity(Load.end(1, 0))).doesNotThrowAnyException();
+        assertThatCode(() -> capacity.requireCapacity(OldLoad.end(1, 0))).doesNotThrowAnyException();
         assertThatCode(() -> capacity.requireCapacity(EquivalentCommands.of(Step.of(Action.DELETE_PREFIX, "a"))))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> capacity.requireCapacity(EquivalentCommands.of(Step.set("a b", "1"))))

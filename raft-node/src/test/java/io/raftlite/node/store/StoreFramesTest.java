@@ -31,7 +31,7 @@ class StoreFramesTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = KeyValueNode.start(
+        node = RaftNode.start(
                 Flags.config(Map.of("id", "A", "port", String.valueOf(FreePorts.next()), "in-memory", "true")));
         node.ready().join();
     }
@@ -77,7 +77,7 @@ class StoreFramesTest {
                             key(StoreTransaction.appendedKey("p/", done.index()), done.index()),
                             key("none", 0));
             assertThat(client.transaction().ifAbsent("b").delete("b").submit().join())
-                    .isEqualTo(new TransactionResult(false, List.of(), List.of(binary), 0));
+                    .isEqualTo(new TransactionResult(false, List.of(), List.of(binary), 0, 0, 0));
             assertThat(client.getBytes("p/t").join().orElseThrow()).isEmpty();
             assertThat(client.getBytes("p/").join()).isEmpty();
             assertThat(client.deletePrefix("p/").join()).isEqualTo(2);

@@ -19,7 +19,7 @@ record TwoNodes(RaftNode leader, RaftNode follower) implements AutoCloseable {
     }
 
     private static RaftNode start(String id, int port, int peer) throws Exception {
-        return KeyValueNode.start(Flags.config(
+        return RaftNode.start(Flags.config(
                 "id",
                 id,
                 "port",

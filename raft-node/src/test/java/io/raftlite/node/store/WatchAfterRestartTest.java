@@ -24,7 +24,7 @@ class WatchAfterRestartTest {
     Path directory;
 
     private RaftNode start() throws Exception {
-        RaftNode node = KeyValueNode.start(Flags.config("id", "A", "port", port, "data", directory.toString()));
+        RaftNode node = RaftNode.start(Flags.config("id", "A", "port", port, "data", directory.toString()));
         node.ready().get(60, TimeUnit.SECONDS);
         return node;
     }
@@ -61,7 +61,7 @@ class WatchAfterRestartTest {
         }
         Files.writeString(directory.resolve("outdated"), "SUPERSEDED index=0 term=0 recoveries=0 crc32c=551290f2\n");
 
-        try (RaftNode node = KeyValueNode.start(Flags.config("id", "A", "port", port, "data", directory.toString()))) {
+        try (RaftNode node = RaftNode.start(Flags.config("id", "A", "port", port, "data", directory.toString()))) {
             assertThat(WatchStream.request(node.config().advertise(), "?key=a", "0")
                             .statusCode())
                     .isEqualTo(503);

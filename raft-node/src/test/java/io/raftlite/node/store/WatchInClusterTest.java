@@ -45,7 +45,7 @@ class WatchInClusterTest {
             ports.put(id, FreePorts.next());
         }
         for (String id : ports.keySet()) {
-            nodes.put(id, KeyValueNode.start(config(id, ports, electionTimeout)));
+            nodes.put(id, RaftNode.start(config(id, ports, electionTimeout)));
         }
         if (electionTimeout.equals(StableLeader.ELECTION_TIMEOUT_FLAG)) {
             StableLeader.elect(nodes.get("A"));

@@ -37,7 +37,8 @@ class WatchesTest {
     @BeforeEach
     void start() throws Exception {
         node = OneNode.withoutPages();
-        watches = new Watches(node.node(), node.machine().history(), this::read, new WatchBudget(100_000), 3_000);
+        watches = new Watches(
+                node.node().served(), node.machine().history(), this::read, new WatchBudget(100_000), 3_000);
     }
 
     @AfterEach
@@ -130,7 +131,8 @@ class WatchesTest {
             asked.release();
             return hasAll.thenCompose(done -> read());
         };
-        Watches careful = new Watches(node.node(), node.machine().history(), late, new WatchBudget(100_000), 10);
+        Watches careful =
+                new Watches(node.node().served(), node.machine().history(), late, new WatchBudget(100_000), 10);
         Undertow server = serve(careful, "a");
         try (Socket client = request(server)) {
             BufferedReader response =
@@ -148,7 +150,8 @@ class WatchesTest {
 
     @Test
     void a_subscription_outlasts_the_hour_after_which_a_single_watch_ends() throws Exception {
-        Watches often = new Watches(node.node(), node.machine().history(), this::read, new WatchBudget(100_000), 1_000);
+        Watches often = new Watches(
+                node.node().served(), node.machine().history(), this::read, new WatchBudget(100_000), 1_000);
         BlockingQueue<ServerSentEventStream> streams = new LinkedBlockingQueue<>();
         Undertow server = serve(streams::add);
         try (Socket first = request(server);

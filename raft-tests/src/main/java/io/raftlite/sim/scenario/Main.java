@@ -1,6 +1,6 @@
 package io.raftlite.sim.scenario;
 
-import io.raftlite.sim.TextFile;
+import io.raftlite.tls.TextFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +46,9 @@ public final class Main {
 
     private static String read(String file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
-            return TextFile.open(in).lines().map(line -> line + "\n").collect(Collectors.joining());
+            return TextFiles.lines(in.readAllBytes()).stream()
+                    .map(line -> line + "\n")
+                    .collect(Collectors.joining());
         }
     }
 }

@@ -248,7 +248,7 @@ class ExportImportTest {
 
         assertThat(written).isBetween(1L, 2_999L);
         assertThat(client.importKeys().from(stream(lines(3_000))))
-                .isEqualTo(new KeyImport.Result(3_000 - written, 0, written, List.of(), false))
+                .isEqualTo(new KeyImport.Result(3_000 - written, 0, written, List.of()))
                 .isEqualTo(predicted);
     }
 
@@ -284,8 +284,7 @@ class ExportImportTest {
         String file = line("a", largest) + line("b", largest) + line("c", largest + "x");
 
         assertThat(client.importKeys().from(stream(file)))
-                .isEqualTo(
-                        new KeyImport.Result(2, 0, 0, List.of(new Omission(Reason.TOO_LARGE, 1, List.of("c"))), false));
+                .isEqualTo(new KeyImport.Result(2, 0, 0, List.of(new Omission(Reason.TOO_LARGE, 1, List.of("c")))));
         assertThat(client.importKeys()
                         .from(stream(line("a", "") + line("b", "")))
                         .omissions())
@@ -302,19 +301,19 @@ class ExportImportTest {
             try (RaftNode withoutVersions = RaftNode.start(config, new KeyValueMachine())) {
                 withoutVersions.ready().join();
             }
-            nodes.put("A", RaftNode.start(config));
+            RaftNode older = nodes.put("A", RaftNode.start(config));
             URI node = nodes.addresses().get("A");
             String spaced = line("a b", "1") + line("ü ".repeat(5_000), "1");
             String text = "{\"key\":\"text\",\"base64\":\"MQ==\",\"ttlMillis\":60000}";
             assertThat(run(node, text, "import", "--file", "-").exitCode()).isZero();
 
-            assertThat(run(node, lines(1), "import", "--file", "-", "--dry-run").err())
-                    .contains("would not raise");
-            assertThat(run(node, spaced, "import", "--file", "-", "--dry-run").err())
-                    .contains("would raise");
-            assertThat(run(node, spaced, "import", "--file", "-").err()).contains("have raised");
+            assertThat(run(node, spaced, "import", "--file", "-", "--dry-run").exitCode())
+                    .isZero();
+            assertThat(older.versionStatus().orElseThrow().inForce()).isEqualTo(3);
+            assertThat(run(node, spaced, "import", "--file", "-").exitCode()).isZero();
+            assertThat(older.versionStatus().orElseThrow().inForce()).isEqualTo(4);
             assertThat(run(node, spaced, "import", "--file", "-", "--dry-run").toString())
-                    .contains("2 unchanged", "would not raise");
+                    .contains("2 unchanged");
         }
     }
 
@@ -343,10 +342,10 @@ class ExportImportTest {
 
             assertThat(run(node, file, "import", "-f", "-", "--group=orders", ci)
                             .toString())
-                    .contains("2 keys created", "have raised");
+                    .contains("2 keys created");
             assertThat(run(node, file, "import", "-f", "-", "--dry-run", "--group=orders", ci)
                             .toString())
-                    .contains("2 unchanged", "would not raise");
+                    .contains("2 unchanged");
             assertThat(run(node, "", "export", "--prefix=b/", "--group=orders", ci)
                             .toString())
                     .contains(line("b/ 2", "2"));
@@ -398,7 +397,7 @@ class ExportImportTest {
                 .isEqualTo(new Output(ExitCode.NEGATIVE_RESULT, """
                         {"dryRun":false,"created":1,"replaced":0,"unchanged":0,"leftOut":1,"omissions":[\
                         {"reason":"binary-key","keys":1,"examples":["/w=="]},\
-                        {"reason":"flags","keys":1,"examples":["a"]}],"raisesVersion":false}
+                        {"reason":"flags","keys":1,"examples":["a"]}]}
                         """, ""));
     }
 

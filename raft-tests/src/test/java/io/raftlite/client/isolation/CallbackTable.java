@@ -60,7 +60,6 @@ final class CallbackTable {
         return Stream.of(
                 future("RaftClient.submit(String)", t -> t.store.submit("INCR n")),
                 future("RaftClient.submit(String,String)", t -> t.store.submit("INCR n", unique())),
-                future("RaftClient.submit(byte[])", t -> t.store.submit(new byte[] {'x'})),
                 future("RaftClient.set(String,String)", t -> t.store.set("k", "v")),
                 future("RaftClient.setBytes(String,byte[])", t -> t.store.setBytes("binary", new byte[] {-1})),
                 future("RaftClient.setIfAbsent(String,String)", t -> t.store.setIfAbsent("k", "v")),

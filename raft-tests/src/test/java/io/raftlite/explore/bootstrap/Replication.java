@@ -93,7 +93,7 @@ final class Replication {
 
     private static boolean admits(Node receiver, Node sender) {
         return receiver.cluster == sender.cluster
-                && receiver.handshakeFor(sender).judge(sender.handshakeTo(receiver)) == Handshake.Verdict.ADMITTED;
+                && receiver.handshakeFor(sender).judge(sender.handshakeTo(receiver), 1) == Handshake.Verdict.ADMITTED;
     }
 
     private static void elect(World world, Node candidate, int voters) {

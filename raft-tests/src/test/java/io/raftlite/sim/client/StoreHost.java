@@ -8,7 +8,6 @@ import io.raftlite.node.NodeInternals;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.storage.MemoryVolume;
-import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.sim.KitInternals;
 import io.raftlite.sim.jvm.SimJvm;
 import io.raftlite.sim.jvm.SimNode;
@@ -47,7 +46,7 @@ final class StoreHost extends SimNode {
             if (run.plan().hasGroups()) {
                 startGroups();
             } else {
-                firstGroup = KeyValueNode.start(config());
+                firstGroup = RaftNode.start(config());
                 closer = firstGroup::close;
             }
         } catch (NodeException refused) {

@@ -279,7 +279,6 @@ public final class LocalHandshake {
                 sent.peerIncarnation(),
                 address,
                 sent.configurationIndex(),
-                WireHeaders.FRAMES_READ,
                 sent.logId(),
                 clusterName,
                 Optional.of(hasLeader),

@@ -108,7 +108,6 @@ public final class JsonEncoder implements Message.Handler {
         id("lastIncluded", snapshot.last());
         unlessZero("timeMillis", snapshot.timeMillis());
         json.addProperty("configurationIndex", snapshot.configurationIndex());
-        // The log id has a field of its own, where release 1.2 expects it.
         json.addProperty(
                 "configuration",
                 JsonEntries.base64(snapshot.configuration().withLogId(0).encode()));

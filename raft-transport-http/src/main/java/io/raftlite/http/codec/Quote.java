@@ -1,5 +1,7 @@
 package io.raftlite.http.codec;
 
+import io.raftlite.common.Invisible;
+
 /** Quotes untrusted text for log and error messages: without control characters and of bounded length. */
 public final class Quote {
     private static final int MAX_LENGTH = 120;
@@ -15,6 +17,6 @@ public final class Quote {
      */
     public static String plain(String text, int maxLength) {
         String shown = text.length() > maxLength ? text.substring(0, maxLength) + "…" : text;
-        return shown.replaceAll("\\p{Cc}", "?");
+        return Invisible.inLine(shown);
     }
 }

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * appends.
  */
 public final class JsonSender {
-    /** Where a node responds to an upgrade with its headers. The form is that of release 1.2, which knows no other. */
+    /** Where a node responds to an upgrade with its headers. */
     public static final String PROBE_PATH = "/stream/bulk";
 
     private static final MediaType JSON = MediaType.get(JsonEncoder.CONTENT_TYPE);

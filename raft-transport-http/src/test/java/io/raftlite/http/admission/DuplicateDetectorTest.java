@@ -97,7 +97,6 @@ class DuplicateDetectorTest {
                 WireHeaders.UNBOUND,
                 Optional.empty(),
                 configuration,
-                13,
                 0,
                 "",
                 Optional.empty(),

@@ -133,7 +133,6 @@ class PeerHealthTest {
                 WireHeaders.UNBOUND,
                 Optional.empty(),
                 0,
-                13,
                 0,
                 "",
                 Optional.empty(),

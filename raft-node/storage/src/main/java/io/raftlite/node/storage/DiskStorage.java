@@ -47,7 +47,11 @@ public final class DiskStorage implements MemberStorage {
         };
     }
 
-    /** For this library only: returns the storage in the open directory of a node's group. */
+    /**
+     * For this library only: returns the storage in the open directory of a node's group.
+     *
+     * @hidden
+     */
     public static MemberStorage of(DataDirectory data) {
         return new DiskStorage(data);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files with the proof that a directory is {@link Outdated}, with its {@link KnownRecovery}, and with its {@link BindingProof}. They are apart from identity and log, so earlier releases ignore them. */
+/** The files with the proof that a directory is {@link Outdated}, with its {@link KnownRecovery}, and with its {@link BindingProof}. */
 final class OutdatedFile {
     static final String NAME = "outdated";
     static final String RECOVERY = "left-out";

@@ -1,0 +1,130 @@
+package io.raftlite.junit;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Copies a server field by field, so that no field can be forgotten. Records and public types are values, and are shared. */
+public final class CoreCopy {
+    private record Shape(Constructor<?> blank, Field[] numbers, Field[] objects) {}
+
+    private static final ClassValue<Optional<Shape>> PARTS = new ClassValue<>() {
+        @Override
+        protected Optional<Shape> computeValue(Class<?> type) {
+            boolean isPart = type.getPackageName().equals("io.raftlite")
+                    && (type.getSimpleName().equals("Raft") || !Modifier.isPublic(type.getModifiers()))
+                    && !type.isRecord()
+                    && !type.isEnum();
+            return isPart ? Optional.of(shape(type)) : Optional.empty();
+        }
+    };
+
+    private final Map<Object, Object> copies = new IdentityHashMap<>(64);
+    private final Map<Class<?>, ?> replacements;
+
+    private CoreCopy(Map<Class<?>, ?> replacements) {
+        this.replacements = replacements;
+    }
+
+    /** @param replacements what the fields of a type get in the copy, such as its own transport and clock */
+    @SuppressWarnings("unchecked")
+    public static <T> T of(T core, Map<Class<?>, ?> replacements) {
+        return (T) new CoreCopy(replacements).copy(core);
+    }
+
+    private static Shape shape(Class<?> type) {
+        List<Field> numbers = new ArrayList<>();
+        List<Field> objects = new ArrayList<>();
+        for (Class<?> owner = type; owner != Object.class; owner = owner.getSuperclass()) {
+            for (Field field : owner.getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers())) {
+                    field.setAccessible(true);
+                    (field.getType().isPrimitive() ? numbers : objects).add(field);
+                }
+            }
+        }
+        try {
+            Constructor<?> blank = type.isHidden() ? type.getDeclaredConstructors()[0] : withoutArguments(type);
+            blank.setAccessible(true);
+            return new Shape(blank, numbers.toArray(Field[]::new), objects.toArray(Field[]::new));
+        } catch (ReflectiveOperationException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    private static Constructor<?> withoutArguments(Class<?> type) throws ReflectiveOperationException {
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, Object.class.getConstructor());
+    }
+
+    private Object copy(Object value) {
+        if (value == null) {
+            return null;
+        }
+        Optional<Shape> shape = PARTS.get(value.getClass());
+        try {
+            return shape.isPresent() ? part(value, shape.get()) : other(value);
+        } catch (ReflectiveOperationException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    private Object part(Object original, Shape shape) throws ReflectiveOperationException {
+        Object copy = copies.get(original);
+        if (copy != null) {
+            return copy;
+        }
+        if (original.getClass().isHidden()) {
+            // The fields of a lambda cannot be set.
+            Object[] captured = new Object[shape.objects.length];
+            for (int i = 0; i < captured.length; i++) {
+                captured[i] = copy(shape.objects[i].get(original));
+            }
+            return shape.blank.newInstance(captured);
+        }
+        copy = shape.blank.newInstance();
+        copies.put(original, copy);
+        for (Field field : shape.numbers) {
+            field.set(copy, field.get(original));
+        }
+        for (Field field : shape.objects) {
+            Object replacement = replacements.get(field.getType());
+            field.set(copy, replacement == null ? copy(field.get(original)) : replacement);
+        }
+        return copy;
+    }
+
+    /** Only the values of a map, and the content of an {@code Optional}, may be parts. */
+    private Object other(Object value) {
+        if (value instanceof ArrayList<?> list) {
+            return list.clone();
+        } else if (value instanceof ArrayDeque<?> queue) {
+            return queue.clone();
+        } else if (value instanceof TreeSet<?> set) {
+            return set.clone();
+        } else if (value instanceof TreeMap<?, ?> map) {
+            TreeMap<Object, Object> copy = new TreeMap<>();
+            map.forEach((key, part) -> copy.put(key, copy(part)));
+            return copy;
+        } else if (value instanceof HashMap<?, ?> map) {
+            return map.clone();
+        } else if (value instanceof Optional<?> optional) {
+            return optional.map(this::copy);
+        } else if (value instanceof Object[] array) {
+            return array.clone();
+        } else if (value instanceof long[] array) {
+            return array.clone();
+        }
+        return value instanceof int[] array ? array.clone() : value;
+    }
+}
