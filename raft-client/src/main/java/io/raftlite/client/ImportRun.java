@@ -25,9 +25,6 @@ final class ImportRun {
     /** The limit of a command, less the kind and the two counts of a transaction. */
     private static final int MAX_ENTRY_BYTES = (1 << 20) - 9;
 
-    /** The version of the store that takes bytes and any key. */
-    private static final int EXTENDED_VERSION = 4;
-
     record Options(boolean overwrites, boolean isDryRun, Consumer<Progress> progress, Consumer<String> notes) {}
 
     /** Receives the entries that the store can take. */

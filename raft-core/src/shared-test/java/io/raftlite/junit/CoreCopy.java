@@ -15,7 +15,7 @@ import java.util.TreeSet;
 
 /** Copies a server field by field, so that no field can be forgotten. Records and public types are values, and are shared. */
 public final class CoreCopy {
-    private record Shape(Constructor<?> blank, Field[] numbers, Field[] objects) {}
+    private record Shape(Constructor<?> blank, List<Field> numbers, List<Field> objects) {}
 
     private static final ClassValue<Optional<Shape>> PARTS = new ClassValue<>() {
         @Override
@@ -28,14 +28,14 @@ public final class CoreCopy {
         }
     };
 
-    private final Map<Object, Object> copies = new IdentityHashMap<>(64);
+    private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>(64);
     private final Map<Class<?>, ?> replacements;
 
     private CoreCopy(Map<Class<?>, ?> replacements) {
         this.replacements = replacements;
     }
 
-    /** @param replacements what the fields of a type get in the copy, such as its own transport and clock */
+    /** Returns a copy, in which the fields of some types have replacements, such as its own transport and clock. */
     @SuppressWarnings("unchecked")
     public static <T> T of(T core, Map<Class<?>, ?> replacements) {
         return (T) new CoreCopy(replacements).copy(core);
@@ -55,7 +55,7 @@ public final class CoreCopy {
         try {
             Constructor<?> blank = type.isHidden() ? type.getDeclaredConstructors()[0] : withoutArguments(type);
             blank.setAccessible(true);
-            return new Shape(blank, numbers.toArray(Field[]::new), objects.toArray(Field[]::new));
+            return new Shape(blank, numbers, objects);
         } catch (ReflectiveOperationException failure) {
             throw new IllegalStateException(failure);
         }
@@ -86,9 +86,9 @@ public final class CoreCopy {
         }
         if (original.getClass().isHidden()) {
             // The fields of a lambda cannot be set.
-            Object[] captured = new Object[shape.objects.length];
+            Object[] captured = new Object[shape.objects.size()];
             for (int i = 0; i < captured.length; i++) {
-                captured[i] = copy(shape.objects[i].get(original));
+                captured[i] = copy(shape.objects.get(i).get(original));
             }
             return shape.blank.newInstance(captured);
         }

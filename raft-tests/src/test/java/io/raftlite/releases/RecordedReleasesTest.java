@@ -12,7 +12,6 @@ import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.NodeProgramInternals;
 import io.raftlite.ports.FreePorts;
-import io.raftlite.releases.Recording.Key;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -204,13 +203,13 @@ class RecordedReleasesTest {
         assertThat(exitCode).as(output.toString(StandardCharsets.UTF_8)).isZero();
     }
 
-    private List<Key> keys(String group) {
+    private List<Recording.Key> keys(String group) {
         try (RaftClient client = RaftClient.builder()
                 .endpoints(List.of(URI.create(address + group)))
                 .timeout(LIMIT)
                 .build()) {
             return client.scan("", "", 100).join().items().stream()
-                    .map(item -> new Key(group, item.key(), item.version(), base64(item)))
+                    .map(item -> new Recording.Key(group, item.key(), item.version(), base64(item)))
                     .toList();
         }
     }
