@@ -9,10 +9,6 @@ jobs:
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        java: ["17", "25"]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -20,6 +16,6 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: "25"
           cache: maven
       - run: .ci/run

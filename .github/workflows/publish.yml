@@ -19,7 +19,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
       - run: mvn -B -ntp verify
       - run: .ci/assets "${GITHUB_REF_NAME#v}"
       - run: |
@@ -79,7 +79,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
           server-id: central # Writes a settings.xml that reads these two variables.
           server-username: CENTRAL_USERNAME
           server-password: CENTRAL_PASSWORD

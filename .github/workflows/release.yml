@@ -12,10 +12,6 @@ jobs:
   release:
     runs-on: ubuntu-latest
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        java: ["17", "25"]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -23,11 +19,11 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: "25"
           cache: maven
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - name: Install the generators of clients
         run: |
           pip install openapi-python-client openapi-generator-cli

@@ -5,7 +5,7 @@
 # Three nodes: compose.yaml beside this file. An image needs one writable directory, /data, and no other.
 # Behind a load balancer, add --env RAFT_DRAIN=5s. The image has no drain time, because an image cannot set a stop timeout,
 # and without one, Docker kills a node after ten seconds.
-FROM eclipse-temurin:17-jre-jammy
+FROM eclipse-temurin:25-jre-noble
 # For raft-backup and raft-rollout. A node runs neither program.
 COPY --from=docker.io/rclone/rclone:1.74.2 /usr/local/bin/rclone /usr/local/bin/
 COPY --from=registry.k8s.io/kubectl:v1.34.1 /bin/kubectl /usr/local/bin/

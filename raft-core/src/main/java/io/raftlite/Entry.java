@@ -252,6 +252,7 @@ public final class Entry {
         out.put(array, start, end - start);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean startsAt(byte[] array, int end) {
         return bytes == array && start == end;
     }

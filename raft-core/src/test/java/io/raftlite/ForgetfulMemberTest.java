@@ -137,8 +137,9 @@ class ForgetfulMemberTest {
         leader.change(1, new Remove(B));
 
         assertThat(leader.failure(1))
-                .isInstanceOfSatisfying(RaftException.Rejected.class, refusal -> assertThat(refusal.reason())
-                        .isEqualTo(RaftException.Rejected.Reason.UNSAFE));
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        refusal -> assertThat(refusal.reason()).isEqualTo(RaftException.Rejected.Reason.UNSAFE));
     }
 
     @Test

@@ -33,7 +33,7 @@ class JumpTest {
         TestServer follower = announced();
         follower.receive(new AppendRequest(follower.from(B), 1, JUMP.announcement(), List.of(), 2, 0));
         takeSnapshot(follower);
-        var unused = follower.sent();
+        var _ = follower.sent();
         return follower;
     }
 

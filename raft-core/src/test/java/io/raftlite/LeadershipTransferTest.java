@@ -63,9 +63,10 @@ class LeadershipTransferTest {
         transfer(leader, D);
         transfer(leader, A);
 
-        assertThat(leader.results).hasSize(2).allSatisfy(result -> assertThat(
-                        ((Rejected) ((Ready.Failed) result).cause()).reason())
-                .isEqualTo(Rejected.Reason.INVALID_CHANGE));
+        assertThat(leader.results)
+                .hasSize(2)
+                .allSatisfy(result -> assertThat(((Rejected) ((Ready.Failed) result).cause()).reason())
+                        .isEqualTo(Rejected.Reason.INVALID_CHANGE));
         assertThat(leader.status().transferTarget()).isEqualTo(NodeId.NONE);
     }
 
@@ -78,9 +79,12 @@ class LeadershipTransferTest {
         leader.raft.change(3, ConfigurationChange.of(new Add(D, "d", false)));
         leader.endIteration();
 
-        assertThat(leader.results).hasSize(2).allSatisfy(result -> assertThat(((Ready.Failed) result).cause())
-                .isInstanceOfSatisfying(RaftException.NotLeader.class, refusal -> assertThat(refusal.leader())
-                        .isEqualTo(B)));
+        assertThat(leader.results)
+                .hasSize(2)
+                .allSatisfy(result -> assertThat(((Ready.Failed) result).cause())
+                        .isInstanceOfSatisfying(
+                                RaftException.NotLeader.class,
+                                refusal -> assertThat(refusal.leader()).isEqualTo(B)));
         assertThat(leader.status().lastIndex()).isEqualTo(1);
     }
 
@@ -94,8 +98,10 @@ class LeadershipTransferTest {
             leader.respondToHeartbeats(leader.sent(), C);
         }
 
-        assertThat(leader.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
-                .hasMessageContaining("did not take over within 500 ms"));
+        assertThat(leader.results)
+                .singleElement()
+                .satisfies(result -> assertThat(((Ready.Failed) result).cause())
+                        .hasMessageContaining("did not take over within 500 ms"));
         leader.results.clear();
         leader.propose(2, "a");
         assertThat(leader.status().lastIndex()).isEqualTo(2);
@@ -130,8 +136,10 @@ class LeadershipTransferTest {
 
         leader.receive(new Heartbeat(leader.from(C), 2, 0, 0));
 
-        assertThat(leader.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
-                .isInstanceOf(RaftException.NotLeader.class));
+        assertThat(leader.results)
+                .singleElement()
+                .satisfies(result ->
+                        assertThat(((Ready.Failed) result).cause()).isInstanceOf(RaftException.NotLeader.class));
     }
 
     /** No successor is known, so the result must not claim that there is one. */
@@ -170,8 +178,10 @@ class LeadershipTransferTest {
         leader.endIteration();
 
         assertThat(leader.status().transferTarget()).isEqualTo(C);
-        assertThat(leader.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
-                .hasMessageContaining("transfers leadership to C instead"));
+        assertThat(leader.results)
+                .singleElement()
+                .satisfies(result -> assertThat(((Ready.Failed) result).cause())
+                        .hasMessageContaining("transfers leadership to C instead"));
     }
 
     @Test

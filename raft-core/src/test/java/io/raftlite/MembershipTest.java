@@ -126,8 +126,9 @@ class MembershipTest {
         change(follower, new Add(D, "d", false));
 
         assertThat(failure(follower))
-                .isInstanceOfSatisfying(RaftException.NotLeader.class, refusal -> assertThat(refusal.leader())
-                        .isEqualTo(B));
+                .isInstanceOfSatisfying(
+                        RaftException.NotLeader.class,
+                        refusal -> assertThat(refusal.leader()).isEqualTo(B));
     }
 
     @Test

@@ -321,11 +321,14 @@ class QuiescenceTest {
 
         List<Message> sent = follower.sent();
         assertThat(sent).hasSize(2);
-        assertThat(sent.get(0)).isInstanceOfSatisfying(ReadIndexRequest.class, request -> assertThat(
-                        request.envelope().to())
-                .isEqualTo(B));
-        assertThat(sent.get(1)).isInstanceOfSatisfying(PreVoteResponse.class, response -> assertThat(response.granted())
-                .isFalse());
+        assertThat(sent.get(0))
+                .isInstanceOfSatisfying(
+                        ReadIndexRequest.class,
+                        request -> assertThat(request.envelope().to()).isEqualTo(B));
+        assertThat(sent.get(1))
+                .isInstanceOfSatisfying(
+                        PreVoteResponse.class,
+                        response -> assertThat(response.granted()).isFalse());
     }
 
     @Test

@@ -72,7 +72,7 @@ class ReadWithoutRoundTest {
         List<Message> sent = new ArrayList<>();
         Raft raft = new Raft(TestServer.settings().build(), disk, sent::add, () -> startNanos);
         raft.campaign();
-        var unused = raft.ready();
+        var _ = raft.ready();
         return sent.get(0).envelope().nonce();
     }
 

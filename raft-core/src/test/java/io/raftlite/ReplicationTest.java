@@ -289,8 +289,9 @@ class ReplicationTest {
 
         assertThat(leader.results).hasSize(3);
         assertThat(leader.results.get(0))
-                .isInstanceOfSatisfying(Ready.Failed.class, failed -> assertThat(failed.cause())
-                        .isInstanceOf(RaftException.OutcomeUnknown.class));
+                .isInstanceOfSatisfying(
+                        Ready.Failed.class,
+                        failed -> assertThat(failed.cause()).isInstanceOf(RaftException.OutcomeUnknown.class));
         assertThat(leader.results.subList(1, 3))
                 .containsExactlyInAnyOrder(
                         new Ready.Committed(1, 1, new EntryId(2, 1)), new Ready.Committed(3, 1, new EntryId(4, 1)));
@@ -323,8 +324,10 @@ class ReplicationTest {
 
         assertThat(leader.sent()).isEmpty();
         assertThat(leader.raft.halted()).isPresent();
-        assertThat(leader.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
-                .isInstanceOf(RaftException.NodeStopped.class));
+        assertThat(leader.results)
+                .singleElement()
+                .satisfies(result ->
+                        assertThat(((Ready.Failed) result).cause()).isInstanceOf(RaftException.NodeStopped.class));
         assertThat(leader.raft.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -407,8 +410,10 @@ class ReplicationTest {
 
         leader.receive(new Heartbeat(leader.from(B), 2, 0, 0));
 
-        assertThat(leader.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
-                .isInstanceOf(RaftException.NotLeader.class));
+        assertThat(leader.results)
+                .singleElement()
+                .satisfies(result ->
+                        assertThat(((Ready.Failed) result).cause()).isInstanceOf(RaftException.NotLeader.class));
     }
 
     @Test

@@ -99,9 +99,11 @@ class SnapshotSendTest {
 
         leader.receive(refusal(leader, probe, new EntryId(10, 2)));
 
-        assertThat(leader.sent()).singleElement().isInstanceOfSatisfying(AppendRequest.class, append -> assertThat(
-                        append.previous())
-                .isEqualTo(new EntryId(10, 2)));
+        assertThat(leader.sent())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        AppendRequest.class,
+                        append -> assertThat(append.previous()).isEqualTo(new EntryId(10, 2)));
     }
 
     @Test
@@ -237,9 +239,11 @@ class SnapshotSendTest {
         leader.raft.disconnected(B);
         leader.endIteration();
 
-        assertThat(leader.sent()).singleElement().isInstanceOfSatisfying(AppendRequest.class, append -> assertThat(
-                        append.previous())
-                .isEqualTo(new EntryId(12, 2)));
+        assertThat(leader.sent())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        AppendRequest.class,
+                        append -> assertThat(append.previous()).isEqualTo(new EntryId(12, 2)));
     }
 
     @Test
@@ -252,9 +256,11 @@ class SnapshotSendTest {
         leader.raft.disconnected(B);
         leader.endIteration();
 
-        assertThat(leader.sent()).singleElement().isInstanceOfSatisfying(AppendRequest.class, append -> assertThat(
-                        append.previous())
-                .isEqualTo(new EntryId(1, 1)));
+        assertThat(leader.sent())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        AppendRequest.class,
+                        append -> assertThat(append.previous()).isEqualTo(new EntryId(1, 1)));
     }
 
     @Test
@@ -293,8 +299,10 @@ class SnapshotSendTest {
 
         leader.receive(response(leader, offer, offer.snapshot().index(), false));
         assertThat(leader.sent(InstallSnapshot.class)).as("no other is needed").isEmpty();
-        assertThat(leader.loads).last().satisfies(load -> assertThat(load.from())
-                .isEqualTo(offer.snapshot().index() + 1));
+        assertThat(leader.loads)
+                .last()
+                .satisfies(load ->
+                        assertThat(load.from()).isEqualTo(offer.snapshot().index() + 1));
         leader.matched(B, 0, leader.status().lastIndex());
         writeAndSnapshot(leader, 5, B, C);
         assertThat(leader.status().firstIndex())

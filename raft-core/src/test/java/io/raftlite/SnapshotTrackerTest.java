@@ -93,8 +93,9 @@ class SnapshotTrackerTest {
         leader.advance(Duration.ofMillis(100));
         leader.respondToHeartbeats(leader.sent(), B);
 
-        assertThat(offers(leader)).singleElement().satisfies(again -> assertThat(again.session())
-                .isNotEqualTo(first.session()));
+        assertThat(offers(leader))
+                .singleElement()
+                .satisfies(again -> assertThat(again.session()).isNotEqualTo(first.session()));
         assertThat(leader.pins).endsWith(new Ready.Pin(SNAPSHOT, true));
     }
 
@@ -131,8 +132,9 @@ class SnapshotTrackerTest {
 
         received(follower);
 
-        assertThat(follower.writes).singleElement().satisfies(write -> assertThat(write.install())
-                .contains(SNAPSHOT));
+        assertThat(follower.writes)
+                .singleElement()
+                .satisfies(write -> assertThat(write.install()).contains(SNAPSHOT));
         assertThat(follower.status().commitIndex()).isZero();
         assertThat(follower.installed).isEmpty();
         follower.persistAll();
@@ -266,8 +268,10 @@ class SnapshotTrackerTest {
 
         deposed.persistAll();
 
-        assertThat(deposed.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
-                .isInstanceOf(RaftException.OutcomeUnknown.class));
+        assertThat(deposed.results)
+                .singleElement()
+                .satisfies(result ->
+                        assertThat(((Ready.Failed) result).cause()).isInstanceOf(RaftException.OutcomeUnknown.class));
     }
 
     @Test

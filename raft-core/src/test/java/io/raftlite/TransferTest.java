@@ -29,9 +29,11 @@ class TransferTest {
 
         transfer(leader, 1, B);
 
-        assertThat(leader.sent()).singleElement().isInstanceOfSatisfying(TimeoutNow.class, order -> assertThat(
-                        order.envelope().to())
-                .isEqualTo(B));
+        assertThat(leader.sent())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        TimeoutNow.class,
+                        order -> assertThat(order.envelope().to()).isEqualTo(B));
         assertThat(leader.status().transferTarget()).isEqualTo(B);
     }
 
@@ -84,8 +86,9 @@ class TransferTest {
 
         for (long request : List.of(2L, 3L)) {
             assertThat(leader.failure(request))
-                    .isInstanceOfSatisfying(RaftException.NotLeader.class, cause -> assertThat(cause.leader())
-                            .isEqualTo(B));
+                    .isInstanceOfSatisfying(
+                            RaftException.NotLeader.class,
+                            cause -> assertThat(cause.leader()).isEqualTo(B));
         }
         assertThat(leader.status().lastIndex()).isEqualTo(1);
     }

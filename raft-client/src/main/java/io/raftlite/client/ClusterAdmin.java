@@ -435,7 +435,7 @@ public final class ClusterAdmin {
      */
     public boolean pruneGroup(String name, String node) {
         // Checks the name.
-        var unused = Endpoint.requireGroup(name);
+        var _ = Endpoint.requireGroup(name);
         return Json.isTrue(cluster.call(port(node), ClientRequest.delete(ApiRoute.LEFTOVER, name)), "deleted");
     }
 
@@ -448,7 +448,7 @@ public final class ClusterAdmin {
      */
     public int purgeGroup(String name) {
         // Checks the name.
-        var unused = Endpoint.requireGroup(name);
+        var _ = Endpoint.requireGroup(name);
         return new GroupRequests(cluster).purge(name);
     }
 
@@ -488,7 +488,7 @@ public final class ClusterAdmin {
     /** Makes the leader, if known, or else any node save a snapshot and shorten its log, within ten minutes. */
     public Snapshot snapshot() {
         // The timeout covers finding a node that responds. Saving may then take ten minutes.
-        var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS));
+        var _ = cluster.call(ClientRequest.get(ApiRoute.STATUS));
         return snapshot(cluster.call(ClientRequest.post(ApiRoute.SNAPSHOT, new JsonObject())));
     }
 
@@ -498,7 +498,7 @@ public final class ClusterAdmin {
                 .map(NodeStatus::url)
                 .orElseThrow(() ->
                         new Refused("there is no node '" + id + "'", ClientCodes.NO_SUCH_NODE, Advice.SEE_STATUS));
-        var unused = cluster.call(node, ClientRequest.get(ApiRoute.STATUS));
+        var _ = cluster.call(node, ClientRequest.get(ApiRoute.STATUS));
         return snapshot(cluster.call(node, ClientRequest.post(ApiRoute.SNAPSHOT, new JsonObject())));
     }
 

@@ -161,7 +161,7 @@ final class ImportRun {
         try {
             feed("importing the keys", writer);
         } catch (BadPathException changed) {
-            var unused = writer.abandon();
+            var _ = writer.abandon();
             throw new BadPathException(
                     name + " has changed during the import; some keys may have been written", "run the import again");
         } catch (RaftClientException failure) {
@@ -173,7 +173,7 @@ final class ImportRun {
     private void raiseVersion(ImportEntry entry) {
         Transaction probe =
                 client.transaction().ifBytes(entry.key(), entry.value().bytes());
-        var unused = ClientFutures.await(probe.get(entry.key()).submit());
+        var _ = ClientFutures.await(probe.get(entry.key()).submit());
     }
 
     private void feed(String step, Target target) throws IOException {

@@ -85,12 +85,13 @@ final class ImportWriter implements ImportRun.Target {
     boolean abandon() {
         inFlight.forEach(batch -> ClientFutures.awaitQuietly(batch.result));
         return hasWritten
-                || inFlight.stream().anyMatch(batch -> batch.result
-                        .handle((result, failure) -> failure == null
-                                ? result.isDone()
-                                : ClientFutures.toClientException(failure)
-                                        instanceof RaftClientException.OutcomeUnknown)
-                        .join());
+                || inFlight.stream()
+                        .anyMatch(batch -> batch.result
+                                .handle((result, failure) -> failure == null
+                                        ? result.isDone()
+                                        : ClientFutures.toClientException(failure)
+                                                instanceof RaftClientException.OutcomeUnknown)
+                                .join());
     }
 
     private void sendNext() {

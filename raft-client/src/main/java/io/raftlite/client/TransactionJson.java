@@ -44,14 +44,13 @@ final class TransactionJson {
     }
 
     private static JsonObject of(Step step) {
-        String verb =
-                switch (step.action()) {
-                    case SET -> "set";
-                    case DELETE -> "delete";
-                    case GET, GET_BYTES -> "get";
-                    case APPEND -> "append";
-                    case DELETE_PREFIX -> "deletePrefix";
-                };
+        String verb = switch (step.action()) {
+            case SET -> "set";
+            case DELETE -> "delete";
+            case GET, GET_BYTES -> "get";
+            case APPEND -> "append";
+            case DELETE_PREFIX -> "deletePrefix";
+        };
         JsonObject json = Json.of(verb, step.key());
         if (step.key().isEmpty()) {
             json.addProperty("all", true);

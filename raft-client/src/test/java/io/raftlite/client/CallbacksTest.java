@@ -72,7 +72,7 @@ class CallbacksTest {
         CompletableFuture.delayedExecutor(0, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> await(released));
         try (RaftClient client = builder(true).build()) {
-            var unused = client.submit("SET x=1").thenApply(done -> await(released));
+            var _ = client.submit("SET x=1").thenApply(done -> await(released));
             CompletableFuture<Applied> last = client.submit("SET x=2");
             gate.countDown();
 
@@ -103,7 +103,7 @@ class CallbacksTest {
         try (RaftClient client = builder(true).executor(own).build()) {
             CompletableFuture<String> thread = new CompletableFuture<>();
             own.execute(() -> {
-                var unused = client.submit("SET x=1")
+                var _ = client.submit("SET x=1")
                         .whenComplete((done, failure) ->
                                 thread.complete(Thread.currentThread().getName()));
             });

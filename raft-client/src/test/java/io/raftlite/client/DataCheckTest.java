@@ -75,8 +75,9 @@ class DataCheckTest {
         DataCheck check = client.admin().checkData();
 
         assertThat(check.compared()).isEqualTo(2);
-        assertThat(check.members()).hasSize(3).anySatisfy(member -> assertThat(member.problem())
-                .contains("refused"));
+        assertThat(check.members())
+                .hasSize(3)
+                .anySatisfy(member -> assertThat(member.problem()).contains("refused"));
     }
 
     @Test

@@ -104,9 +104,11 @@ class ErrorsTest {
                 () -> admin.backup(OutputStream.nullOutputStream()),
                 () -> admin.restore(backup));
 
-        assertThat(calls).allSatisfy(call -> assertThatThrownBy(call)
-                .isInstanceOfSatisfying(
-                        Unavailable.class, closed -> assertThat(closed.code()).isEqualTo("closed")));
+        assertThat(calls)
+                .allSatisfy(call -> assertThatThrownBy(call)
+                        .isInstanceOfSatisfying(
+                                Unavailable.class,
+                                closed -> assertThat(closed.code()).isEqualTo("closed")));
         assertThat(node.received("/")).isEmpty();
     }
 
@@ -126,9 +128,10 @@ class ErrorsTest {
                     "timeout", () -> RaftClient.builder().timeout(null),
                     "attemptTimeout", () -> RaftClient.builder().attemptTimeout(null));
 
-            assertThat(calls).allSatisfy((name, call) -> assertThatThrownBy(call)
-                    .isInstanceOf(NullPointerException.class)
-                    .hasMessage(name));
+            assertThat(calls)
+                    .allSatisfy((name, call) -> assertThatThrownBy(call)
+                            .isInstanceOf(NullPointerException.class)
+                            .hasMessage(name));
         }
     }
 

@@ -384,7 +384,7 @@ public final class FakeNode implements AutoCloseable {
             }
             return responses.keySet().stream()
                     .filter(path::startsWith)
-                    .max(Comparator.comparing(String::length))
+                    .max(Comparator.comparingInt(String::length))
                     .map(this::next)
                     .orElse(new Response(404, ""));
         });

@@ -67,25 +67,27 @@ class ImportWriterTest {
     /** @param check takes the values of each key in the order of the file */
     private void forSeeds(boolean overwrites, BiConsumer<Map<String, List<String>>, KeyImport.Result> check) {
         long first = Long.getLong("raft.first", 1);
-        LongStream.range(first, first + SEEDS).forEach(seed -> assertThatCode(() -> {
-                    SplittableRandom random = new SplittableRandom(seed);
-                    store = new ContendedStore(random.nextLong());
-                    Map<String, List<String>> file = new TreeMap<>();
-                    ImportTally tally = new ImportTally(overwrites);
-                    ImportWriter writer = new ImportWriter(client, tally, overwrites);
-                    for (int line = 0; line < ENTRIES; line++) {
-                        String key = "k" + random.nextInt(KEYS);
-                        String value = "line " + line;
-                        Optional<Duration> ttl = line % 2 == 0 ? Optional.of(Duration.ofHours(1)) : Optional.empty();
-                        file.computeIfAbsent(key, absent -> new ArrayList<>())
-                                .add(value + (ttl.isPresent() ? EXPIRES : ""));
-                        writer.add(new ImportEntry(Content.of(key), Content.of(value), ttl, false, false));
-                    }
-                    writer.finish();
-                    store.inspect(() -> check.accept(file, tally.result()));
-                })
-                .as("replay it with -Dtest=ImportWriterTest -Draft.first=%d", seed)
-                .doesNotThrowAnyException());
+        LongStream.range(first, first + SEEDS)
+                .forEach(seed -> assertThatCode(() -> {
+                            SplittableRandom random = new SplittableRandom(seed);
+                            store = new ContendedStore(random.nextLong());
+                            Map<String, List<String>> file = new TreeMap<>();
+                            ImportTally tally = new ImportTally(overwrites);
+                            ImportWriter writer = new ImportWriter(client, tally, overwrites);
+                            for (int line = 0; line < ENTRIES; line++) {
+                                String key = "k" + random.nextInt(KEYS);
+                                String value = "line " + line;
+                                Optional<Duration> ttl =
+                                        line % 2 == 0 ? Optional.of(Duration.ofHours(1)) : Optional.empty();
+                                file.computeIfAbsent(key, absent -> new ArrayList<>())
+                                        .add(value + (ttl.isPresent() ? EXPIRES : ""));
+                                writer.add(new ImportEntry(Content.of(key), Content.of(value), ttl, false, false));
+                            }
+                            writer.finish();
+                            store.inspect(() -> check.accept(file, tally.result()));
+                        })
+                        .as("replay it with -Dtest=ImportWriterTest -Draft.first=%d", seed)
+                        .doesNotThrowAnyException());
     }
 
     /** A store in which another client writes before each request. Only one batch is in flight, so a seed always gives the same run. */

@@ -81,7 +81,7 @@ class LeaseOwnerTest {
         Place place = first.takePlace("a", "", lease, TTL);
         place.first().join();
         lease.close();
-        var unused = place.closeAsync();
+        var _ = place.closeAsync();
         node.awaitSilenced();
 
         assertThat(open(client.group("jobs")).id()).isNotEqualTo(lease.id());
@@ -125,9 +125,10 @@ class LeaseOwnerTest {
 
         client.end(Optional.empty());
 
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(node.received(LEASES + "/"))
-                .extracting(FakeNode.Received::pathAndQuery)
-                .anyMatch(path -> path.contains(held.id()))
-                .anyMatch(path -> path.contains(released.id())));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(node.received(LEASES + "/"))
+                        .extracting(FakeNode.Received::pathAndQuery)
+                        .anyMatch(path -> path.contains(held.id()))
+                        .anyMatch(path -> path.contains(released.id())));
     }
 }

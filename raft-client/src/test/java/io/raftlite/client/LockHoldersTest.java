@@ -204,7 +204,7 @@ class LockHoldersTest {
         CountDownLatch blocked = new CountDownLatch(150);
         CompletableFuture<Void> end = new CompletableFuture<>();
         for (int i = 0; i < 150; i++) {
-            var unused = client.scan("a", "", 1).thenRun(() -> {
+            var _ = client.scan("a", "", 1).thenRun(() -> {
                 blocked.countDown();
                 end.join();
             });

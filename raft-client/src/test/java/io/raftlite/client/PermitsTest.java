@@ -130,7 +130,7 @@ class PermitsTest {
     @Test
     void a_waiter_whose_lease_is_lost_leaves_the_queue_although_no_holder_changes() {
         Lease lease = client.sharedLease(TTL_OF_PERMITS);
-        var unused = acquireLater(1);
+        var _ = acquireLater(1);
         await().atMost(WAIT).until(() -> !node.received(WATCH).isEmpty());
 
         expire(lease);

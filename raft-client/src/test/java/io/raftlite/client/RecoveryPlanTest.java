@@ -37,8 +37,9 @@ class RecoveryPlanTest {
     void without_another_endpoint_the_error_names_the_cause() {
         try (RaftClient client = FakeNode.connect(encrypted.url())) {
             assertThatThrownBy(() -> client.admin().planRecovery(List.of("C")))
-                    .isInstanceOfSatisfying(RaftClientException.class, refusal -> assertThat(refusal.code())
-                            .isEqualTo("not-encrypted"));
+                    .isInstanceOfSatisfying(
+                            RaftClientException.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo("not-encrypted"));
         }
     }
 }

@@ -107,8 +107,9 @@ class StreamingCallTest {
                     {"code":"outcome-unknown","detail":"no result","outcome":"unknown","hint":"read the value"}"""));
 
             assertThatThrownBy(() -> other.admin().backup(new ByteArrayOutputStream()))
-                    .isInstanceOfSatisfying(RaftClientException.class, failure -> assertThat(failure.hint())
-                            .doesNotContain("read the value"));
+                    .isInstanceOfSatisfying(
+                            RaftClientException.class,
+                            failure -> assertThat(failure.hint()).doesNotContain("read the value"));
         }
     }
 

@@ -183,9 +183,10 @@ public final class RecoveryGuard {
     /** Returns whether a member may give a proof soon. That of a known drill would change nothing. */
     private boolean hasPendingPeer() {
         long knownDisk = known.map(KnownRecovery::survivorDisk).orElse(0L);
-        return recordedPeers().filter(peer -> peer.incarnation() != knownDisk).anyMatch(peer -> responses
-                .getOrDefault(peer.id(), PeerDisk.UNKNOWN)
-                .isPending());
+        return recordedPeers()
+                .filter(peer -> peer.incarnation() != knownDisk)
+                .anyMatch(peer ->
+                        responses.getOrDefault(peer.id(), PeerDisk.UNKNOWN).isPending());
     }
 
     private void learn() {

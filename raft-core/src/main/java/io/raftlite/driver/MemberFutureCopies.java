@@ -31,10 +31,10 @@ final class MemberFutureCopies<T> {
 
     MemberFutureCopies(CompletableFuture<T> source) {
         this.source = source;
-        var unused =
-                source.whenComplete((value, failure) -> takeAll().forEach(copy -> copy.deferResult(value, failure)));
+        var _ = source.whenComplete((value, failure) -> takeAll().forEach(copy -> copy.deferResult(value, failure)));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean isOf(CompletableFuture<T> future) {
         return source == future;
     }
@@ -43,7 +43,7 @@ final class MemberFutureCopies<T> {
     CompletableFuture<T> copy(MemberFuture<T> copy) {
         copy.onCallback(() -> keep(copy));
         if (!add(copy)) {
-            var unused = source.whenComplete(copy::end);
+            var _ = source.whenComplete(copy::end);
         }
         return copy;
     }

@@ -28,7 +28,7 @@ final class MemberRepairs {
 
     void begin(Replica replica, NodeId member, CompletableFuture<Applied> result) {
         CompletableFuture<Applied> barred = new CompletableFuture<>();
-        var unused = barred.whenComplete((applied, failure) -> {
+        var _ = barred.whenComplete((applied, failure) -> {
             if (failure == null) {
                 onLoop(result, same -> waiting.add(new Barred(member, result)));
             } else {

@@ -176,7 +176,7 @@ final class Database {
             in.unread(first);
         }
         Replacement next = store.unpack(in);
-        var unused = replaceBy(next, () -> {
+        var _ = replaceBy(next, () -> {
             if (first >= 0) {
                 fill(next, last, last.version());
             } else {
@@ -206,7 +206,7 @@ final class Database {
         // A refusal opens this database again, and close may drop what was not synced.
         machine.sync();
         try {
-            var unused = replaceBy(next, () -> {
+            var _ = replaceBy(next, () -> {
                 fill(next, entry, backupVersion);
                 return new First(at, new BatchRecord(false, owner, snapshot, results).afterRise(version.risenTo()));
             });
@@ -264,7 +264,7 @@ final class Database {
         try {
             DurableStateMachine.View view = machine.view();
             try {
-                var unused = view.digest();
+                var _ = view.digest();
             } finally {
                 view.close();
             }

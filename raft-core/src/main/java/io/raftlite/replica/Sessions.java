@@ -521,8 +521,9 @@ final class Sessions {
         /** Returns the id and the owner of each session that has one. */
         private ByteBuffer owners() {
             ByteBuffer owners = ByteBuffer.allocate(sessions.size() * OWNER_BYTES);
-            sessions.stream().filter(session -> session.owner != NO_OWNER).forEach(session -> owners.putLong(session.id)
-                    .putLong(session.owner));
+            sessions.stream()
+                    .filter(session -> session.owner != NO_OWNER)
+                    .forEach(session -> owners.putLong(session.id).putLong(session.owner));
             return owners.flip();
         }
 

@@ -295,7 +295,7 @@ final class VersionGate {
     /** Asks the other members, and passes their responses on in a later loop iteration. */
     void ask(Consumer<MemberVersions> then) {
         List<Member> asked = others();
-        var unused = Objects.requireNonNull(members)
+        var _ = Objects.requireNonNull(members)
                 .ask(asked)
                 .whenComplete((known, failure) -> loop.execute(
                         () -> then.accept(new MemberVersions(declared, asked, known == null ? Map.of() : known))));
@@ -349,7 +349,7 @@ final class VersionGate {
                 wanted = Math.max(wanted, request.version);
             }
         }
-        var unused = append(wanted);
+        var _ = append(wanted);
     }
 
     boolean hasMajority(MemberVersions responded) {

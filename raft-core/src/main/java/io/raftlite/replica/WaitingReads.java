@@ -13,7 +13,7 @@ final class WaitingReads {
     private final HashMap<Long, Long> indexById = new HashMap<>();
 
     void add(long index, Requests.Open read) {
-        byIndex.computeIfAbsent(index, unused -> new LinkedHashMap<>()).put(read.id(), read);
+        byIndex.computeIfAbsent(index, _ -> new LinkedHashMap<>()).put(read.id(), read);
         indexById.put(read.id(), index);
     }
 
@@ -35,7 +35,7 @@ final class WaitingReads {
     void remove(long id) {
         Long index = indexById.remove(id);
         if (index != null) {
-            byIndex.computeIfPresent(index, (unused, reads) -> {
+            byIndex.computeIfPresent(index, (_, reads) -> {
                 reads.remove(id);
                 return reads.isEmpty() ? null : reads;
             });

@@ -85,6 +85,7 @@ final class ObjectGraph {
                         : values(one, field -> !field.getName().startsWith("this$")));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static Set<Object> reachable(Object root, Function<Object, List<Object>> parts) {
         Set<Object> found = identitySet();
         Deque<Object> open = new ArrayDeque<>(List.of(root));
@@ -141,7 +142,7 @@ final class ObjectGraph {
         } catch (IOException unknown) {
             return List.of();
         }
-        return arguments;
+        return List.copyOf(arguments);
     }
 
     static boolean isCollection(Object value) {

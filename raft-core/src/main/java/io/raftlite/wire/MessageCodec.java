@@ -82,10 +82,11 @@ public final class MessageCodec {
                 out.putShort((short) text.length).put(text);
             }
             out.putLong(envelope.incarnation()).put((byte) (envelope.handshake().isPresent() ? 1 : 0));
-            envelope.handshake().ifPresent(own -> out.putLong(own.incarnation())
-                    .putLong(own.peerIncarnation())
-                    .putLong(own.logId())
-                    .putLong(own.configurationIndex()));
+            envelope.handshake()
+                    .ifPresent(own -> out.putLong(own.incarnation())
+                            .putLong(own.peerIncarnation())
+                            .putLong(own.logId())
+                            .putLong(own.configurationIndex()));
             bytes = out.putInt(checksumBefore(out)).array();
             return out.position();
         }

@@ -106,25 +106,21 @@ public final class CoreCopy {
 
     /** Only the values of a map, and the content of an {@code Optional}, may be parts. */
     private Object other(Object value) {
-        if (value instanceof ArrayList<?> list) {
-            return list.clone();
-        } else if (value instanceof ArrayDeque<?> queue) {
-            return queue.clone();
-        } else if (value instanceof TreeSet<?> set) {
-            return set.clone();
-        } else if (value instanceof TreeMap<?, ?> map) {
-            TreeMap<Object, Object> copy = new TreeMap<>();
-            map.forEach((key, part) -> copy.put(key, copy(part)));
-            return copy;
-        } else if (value instanceof HashMap<?, ?> map) {
-            return map.clone();
-        } else if (value instanceof Optional<?> optional) {
-            return optional.map(this::copy);
-        } else if (value instanceof Object[] array) {
-            return array.clone();
-        } else if (value instanceof long[] array) {
-            return array.clone();
-        }
-        return value instanceof int[] array ? array.clone() : value;
+        return switch (value) {
+            case ArrayList<?> list -> list.clone();
+            case ArrayDeque<?> queue -> queue.clone();
+            case TreeSet<?> set -> set.clone();
+            case TreeMap<?, ?> map -> {
+                TreeMap<Object, Object> copy = new TreeMap<>();
+                map.forEach((key, part) -> copy.put(key, copy(part)));
+                yield copy;
+            }
+            case HashMap<?, ?> map -> map.clone();
+            case Optional<?> optional -> optional.map(this::copy);
+            case Object[] array -> array.clone();
+            case long[] array -> array.clone();
+            case int[] array -> array.clone();
+            default -> value;
+        };
     }
 }

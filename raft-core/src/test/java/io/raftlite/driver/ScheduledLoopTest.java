@@ -111,7 +111,7 @@ class ScheduledLoopTest {
     }
 
     private static void keepBusy(ReplicaDriver member) {
-        var unused = member.call((replica, result) -> keepBusy(member));
+        var _ = member.call((replica, result) -> keepBusy(member));
     }
 
     @Test
@@ -132,7 +132,7 @@ class ScheduledLoopTest {
     void an_event_of_the_transport_waits_for_the_start_without_keeping_a_thread_busy() throws IOException {
         CompletableFuture<Void> reported = new CompletableFuture<>();
 
-        var unused = builder()
+        var _ = builder()
                 .transport(member -> {
                     member.report(replica -> reported.complete(null));
                     runAll();
@@ -161,9 +161,9 @@ class ScheduledLoopTest {
             duringApply.complete(served.isDone());
         };
 
-        var unused = member.submit(sum, 7L);
-        var unusedCall = member.call((replica, result) -> {
-            var unusedNext = member.call((again, next) -> served.complete(null));
+        var _ = member.submit(sum, 7L);
+        var _ = member.call((replica, result) -> {
+            var _ = member.call((again, next) -> served.complete(null));
         });
         runAll();
 
@@ -177,9 +177,9 @@ class ScheduledLoopTest {
         CompletableFuture<Long> duringQuery = new CompletableFuture<>();
         sum.inApply = () -> runAll();
 
-        var unused = member.submit(sum, 7L);
-        var unusedCall = member.call((replica, result) -> {
-            var unusedRead = member.read(() -> {
+        var _ = member.submit(sum, 7L);
+        var _ = member.call((replica, result) -> {
+            var _ = member.read(() -> {
                 runAll();
                 return duringQuery.complete(member.status().appliedIndex());
             });
@@ -232,11 +232,11 @@ class ScheduledLoopTest {
     void a_result_that_is_left_to_its_waiter_wins_over_a_stop() throws IOException {
         ReplicaDriver member = leader();
         sum.inApply = () -> {
-            var unusedStop = member.stop();
+            var _ = member.stop();
         };
         // The query runs just before the command, so the replica still takes the read for open when it stops.
         CompletableFuture<Long> read = member.read(() -> 1L);
-        var unused = member.submit(sum, 7L);
+        var _ = member.submit(sum, 7L);
 
         runAllDuringAFailedWaitFor(read);
 
@@ -263,7 +263,7 @@ class ScheduledLoopTest {
                     .inMemory(() -> 1)
                     .clock(() -> {
                         if (readingsLeft.decrementAndGet() == 0) {
-                            var unused = started.get().stop();
+                            var _ = started.get().stop();
                         }
                         return 0;
                     })
@@ -294,7 +294,7 @@ class ScheduledLoopTest {
             duringApply.complete(reported.isDone());
         };
 
-        var unused = member.submit(sum, 7L);
+        var _ = member.submit(sum, 7L);
         runAll();
 
         assertThat(duringApply).isCompletedWithValue(true);
@@ -306,11 +306,11 @@ class ScheduledLoopTest {
         ReplicaDriver member = leader();
         List<Boolean> interrupted = new ArrayList<>();
         sum.inApply = () -> {
-            var unused = member.call(
+            var _ = member.call(
                     (replica, result) -> interrupted.add(Thread.currentThread().isInterrupted()));
             Thread.currentThread().interrupt();
         };
-        var unused = member.submit(sum, 7L);
+        var _ = member.submit(sum, 7L);
         if (appliesInOwnTask) {
             keepBusy(member);
         }
@@ -318,7 +318,7 @@ class ScheduledLoopTest {
         while (interrupted.isEmpty()) {
             tasks.remove().run();
             // A pool clears the flag after each task.
-            var unusedFlag = Thread.interrupted();
+            var _ = Thread.interrupted();
         }
 
         assertThat(interrupted).containsExactly(false);
@@ -333,7 +333,7 @@ class ScheduledLoopTest {
         ForkJoinPool pool = isCommon ? ForkJoinPool.commonPool() : new ForkJoinPool(2);
 
         pool.execute(() -> {
-            var unused = CompletableFuture.runAsync(
+            var _ = CompletableFuture.runAsync(
                     () -> {
                         runAll();
                         CompletableFuture.allOf(result).join();
@@ -354,12 +354,12 @@ class ScheduledLoopTest {
         List<Throwable> failures = new ArrayList<>();
 
         for (CompletableFuture<?> call : List.of(follower.submit(sum, 7L), follower.awaitLeader())) {
-            var unused = call.whenComplete((result, failure) -> failures.add(failure));
+            var _ = call.whenComplete((result, failure) -> failures.add(failure));
         }
         runAll();
-        var unused = follower.stop();
+        var _ = follower.stop();
         runAll();
-        unused = follower.awaitLeader()
+        var _ = follower.awaitLeader()
                 .handle((result, failure) -> failures.add(failure))
                 .thenRun(() -> {});
 

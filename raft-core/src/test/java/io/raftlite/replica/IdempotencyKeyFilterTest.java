@@ -31,7 +31,7 @@ class IdempotencyKeyFilterTest {
     /** Makes {@link Sessions} forget every earlier key. */
     static void submitMany(TestReplica server) {
         for (int i = 0; i <= Sessions.MAX_KEYS; i++) {
-            var unused = server.submit(new Origin.Keyed("other " + i), "other");
+            var _ = server.submit(new Origin.Keyed("other " + i), "other");
             if (i % 10_000 == 0) {
                 server.run();
             }
@@ -44,8 +44,9 @@ class IdempotencyKeyFilterTest {
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .havingCause()
-                .isInstanceOfSatisfying(Rejected.class, refusal -> assertThat(refusal.reason())
-                        .isEqualTo(Rejected.Reason.ALREADY_SEEN));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        refusal -> assertThat(refusal.reason()).isEqualTo(Rejected.Reason.ALREADY_SEEN));
     }
 
     @Test
@@ -154,7 +155,7 @@ class IdempotencyKeyFilterTest {
         TestReplica one = new TestReplica(config().build(), fresh("A", "B"), new MemoryStorage());
         one.elect();
         one.acceptAppends();
-        var unused = one.submit(new Origin.Keyed("k"), "k");
+        var _ = one.submit(new Origin.Keyed("k"), "k");
         one.run();
         one.receive(new Message.Heartbeat(one.from(TestReplica.B, 9), 2, 0, 0));
         one.elect();
@@ -170,7 +171,7 @@ class IdempotencyKeyFilterTest {
 
     @Test
     void a_command_that_waits_for_its_outcome_is_completed_when_the_replica_stops() {
-        var unused = alone.submit(new Origin.Keyed("k"), "k");
+        var _ = alone.submit(new Origin.Keyed("k"), "k");
         CompletableFuture<Applied> again = alone.submit(new Origin.Keyed("k"), "k");
         alone.runLoop();
 
@@ -185,7 +186,7 @@ class IdempotencyKeyFilterTest {
                 new TestReplica(config().maxPendingBytes(1 << 20).build(), fresh("A", "B"), new MemoryStorage());
         one.elect();
         one.acceptAppends();
-        var unused = one.submit("x".repeat(950_000));
+        var _ = one.submit("x".repeat(950_000));
         one.run();
 
         CompletableFuture<Applied> before = one.submit(new Origin.Keyed("before"), "small");
@@ -195,8 +196,8 @@ class IdempotencyKeyFilterTest {
         CompletableFuture<Applied> after = one.submit(new Origin.Keyed("after"), "small");
         one.run();
         CompletableFuture<Applied> freed = one.submit(new Origin.Keyed("large"), "small");
-        unused = one.submit(new Origin.Keyed("before"), "small");
-        unused = one.submit(new Origin.Keyed("after"), "small");
+        var _ = one.submit(new Origin.Keyed("before"), "small");
+        var _ = one.submit(new Origin.Keyed("after"), "small");
         one.run();
         one.acceptAppends();
         one.acceptAppends();

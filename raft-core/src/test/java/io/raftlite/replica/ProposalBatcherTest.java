@@ -205,8 +205,9 @@ class ProposalBatcherTest {
         assertThat(gathered).isCompletedExceptionally();
         assertThatThrownBy(gathered::join)
                 .cause()
-                .isInstanceOfSatisfying(RaftException.NotLeader.class, refusal -> assertThat(refusal.leader())
-                        .isEqualTo(TestReplica.B));
+                .isInstanceOfSatisfying(
+                        RaftException.NotLeader.class,
+                        refusal -> assertThat(refusal.leader()).isEqualTo(TestReplica.B));
     }
 
     @Test

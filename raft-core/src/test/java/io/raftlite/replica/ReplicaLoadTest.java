@@ -100,8 +100,9 @@ class ReplicaLoadTest {
 
         refuse(leader);
 
-        assertThat(leader.replica.halted()).hasValueSatisfying(cause -> assertThat(cause)
-                .hasMessageContaining("the storage does not hold the entry at index 1"));
+        assertThat(leader.replica.halted())
+                .hasValueSatisfying(cause ->
+                        assertThat(cause).hasMessageContaining("the storage does not hold the entry at index 1"));
     }
 
     /** The next leader may have truncated the entries before they were read. */

@@ -193,7 +193,7 @@ class ReplicaSnapshotTest {
     @Tag("long")
     void a_key_whose_result_was_evicted_is_remembered_across_a_snapshot_and_a_restart() {
         TestReplica before = TestReplica.leader(config().build(), storage);
-        var unused = before.submit(new Origin.Keyed("k"), "k");
+        var _ = before.submit(new Origin.Keyed("k"), "k");
         IdempotencyKeyFilterTest.submitMany(before);
         long last = before.takeSnapshot().join().index();
 

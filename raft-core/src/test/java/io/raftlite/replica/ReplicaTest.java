@@ -216,9 +216,10 @@ class ReplicaTest {
         CompletableFuture<Applied> result = submit(replica, "explode");
         run(replica);
 
-        assertThat(replica.halted()).hasValueSatisfying(cause -> assertThat(cause)
-                .hasMessageContaining("(index 2, term 1)")
-                .hasMessageContaining("boom"));
+        assertThat(replica.halted())
+                .hasValueSatisfying(cause -> assertThat(cause)
+                        .hasMessageContaining("(index 2, term 1)")
+                        .hasMessageContaining("boom"));
         assertFails(result, RaftException.NodeStopped.class, "boom");
         CompletableFuture<Applied> later = submit(replica, "a");
         run(replica);
@@ -256,9 +257,11 @@ class ReplicaTest {
         CompletableFuture<Applied> result = submit(replica, "a");
         run(replica);
 
-        assertThat(refusals).singleElement().satisfies(refusal -> assertThat(refusal)
-                .hasRootCauseInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("only one thread at a time may call it"));
+        assertThat(refusals)
+                .singleElement()
+                .satisfies(refusal -> assertThat(refusal)
+                        .hasRootCauseInstanceOf(IllegalStateException.class)
+                        .hasMessageContaining("only one thread at a time may call it"));
         assertThat(result).isCompleted();
     }
 

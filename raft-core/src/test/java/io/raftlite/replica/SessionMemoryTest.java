@@ -116,7 +116,7 @@ class SessionMemoryTest {
     @Test
     void a_leader_without_memory_refuses_new_keys_and_still_responds_to_repeats() {
         TestReplica leader = leader();
-        var unused = leader.submit(key(1), "first");
+        var _ = leader.submit(key(1), "first");
         leader.run();
 
         memory.hasCapacity = false;
@@ -149,7 +149,7 @@ class SessionMemoryTest {
     void a_leader_without_memory_can_let_its_keys_expire() {
         TestReplica leader = leader();
         for (int i = 0; i < 100; i++) {
-            var unused = leader.submit(key(i), "command");
+            var _ = leader.submit(key(i), "command");
         }
         leader.run();
         assertThat(memory.tableBytes).isGreaterThan(20_000);

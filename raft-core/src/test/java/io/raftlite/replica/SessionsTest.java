@@ -463,8 +463,9 @@ class SessionsTest {
             Throwable thrown = catchThrowableOfType(Throwable.class, () -> read(damaged));
             assertThat(thrown)
                     .as("seed 42, round %d", round)
-                    .satisfiesAnyOf(none -> assertThat(none).isNull(), error -> assertThat(error)
-                            .isInstanceOf(IOException.class));
+                    .satisfiesAnyOf(
+                            none -> assertThat(none).isNull(),
+                            error -> assertThat(error).isInstanceOf(IOException.class));
         }
     }
 

@@ -94,7 +94,7 @@ class SubmissionQueueTest {
     void a_key_counts_as_in_flight_only_if_its_own_entry_was_appended() {
         TestReplica leader = newLeader(config().maxCommandBytes(100));
         commitAll(leader);
-        var unused = leader.submit("1");
+        var _ = leader.submit("1");
         CompletableFuture<Applied> tooLarge = leader.submit(new Origin.Keyed("k2"), "x".repeat(200));
 
         submit(leader, "k2", "3");
@@ -110,7 +110,7 @@ class SubmissionQueueTest {
         AtomicBoolean holds = new AtomicBoolean(true);
         AtomicBoolean isFree = new AtomicBoolean(true);
         CompletableFuture<Applied> failed = submitIf(leader, holds::get, "k1");
-        var unused = submitIf(leader, () -> isFree.getAndSet(false), "k2");
+        var _ = submitIf(leader, () -> isFree.getAndSet(false), "k2");
 
         holds.set(false);
         commitAll(leader);

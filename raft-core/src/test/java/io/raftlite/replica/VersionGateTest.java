@@ -103,7 +103,7 @@ class VersionGateTest {
     }
 
     private static void submit(TestReplica member, String command) {
-        var unused = member.submit(command);
+        var _ = member.submit(command);
         member.run();
     }
 
@@ -277,7 +277,7 @@ class VersionGateTest {
         assertThat(polls).isEmpty();
         assertThat(member.replica.versionStatus()).contains(new VersionStatus(1, new Versions(1, 3), false, 2));
 
-        var unused = raise(member, 2);
+        var _ = raise(member, 2);
         respond(member, UPGRADED);
 
         assertThat(member.commands()).containsExactly("old@1", "arm@1", "to 2", "fire@2");

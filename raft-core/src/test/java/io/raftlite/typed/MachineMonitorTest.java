@@ -52,7 +52,7 @@ class MachineMonitorTest {
 
         void run() {
             for (int i = 1; i <= 8; i++) {
-                var unused = apply(i, 0, commands().encode("lamp"));
+                var _ = apply(i, 0, commands().encode("lamp"));
             }
         }
     }

@@ -82,7 +82,7 @@ class StateCheckTest {
 
         String faultAfter(int count) {
             for (int i = 0; i < count; i++) {
-                var unused = apply(1, 0, commands().encode("lamp"));
+                var _ = apply(1, 0, commands().encode("lamp"));
             }
             return programOf(this).stateFault().orElse("");
         }
@@ -235,7 +235,7 @@ class StateCheckTest {
                 .containsOnly("");
         assertThat(List.<Holder<?>>of(
                         new Holder<Map<String, Long>>(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)) {},
-                        new Holder<Set<String>>(new TreeSet<>(Comparator.comparing(String::length))) {},
+                        new Holder<Set<String>>(new TreeSet<>(Comparator.comparingInt(String::length))) {},
                         new Holder<Map<String, Long>>(new LinkedHashMap<>(4, 1, true)) {},
                         new Holder<Collection<Long>>(new ConcurrentHashMap<String, Long>().values()) {},
                         new Holder<List<TreeMap<String, Long>>>(List.of(new TreeMap<>())) {},
@@ -394,7 +394,7 @@ class StateCheckTest {
 
     @Test
     void the_remedy_for_a_priority_queue_keeps_its_equal_elements_and_their_order() {
-        Comparator<String> byLength = Comparator.comparing(String::length);
+        Comparator<String> byLength = Comparator.comparingInt(String::length);
         Queue<String> live = new PriorityQueue<>(byLength);
         live.addAll(List.of("ccc", "a", "bb", "a", "d", "ee"));
         var machine = new Holder<Queue<String>>(new ArrayDeque<>(live)) {};

@@ -52,9 +52,11 @@ class BrokenUploadTest {
                     .build();
             NODES.put(name, RaftGroups.builder(config).stores().start());
         }
-        await().atMost(LIMIT).ignoreExceptions().until(() -> NODES.get("A")
-                .create("orders", "store", Set.of("B"), LIMIT)
-                .join());
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> NODES.get("A")
+                        .create("orders", "store", Set.of("B"), LIMIT)
+                        .join());
         await().atMost(LIMIT).until(() -> uploadWhole("A").startsWith("200"));
     }
 

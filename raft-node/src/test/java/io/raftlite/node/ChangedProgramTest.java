@@ -258,7 +258,7 @@ class ChangedProgramTest {
 
     @Test
     void group_of_an_earlier_release_is_not_new_even_without_commands() throws Exception {
-        var unused = statusOf(new Hotel(1, 1, 99));
+        var _ = statusOf(new Hotel(1, 1, 99));
         Hotel hotel = new Hotel(1, 2, 99);
 
         book(config(), hotel, 1);

@@ -100,8 +100,9 @@ class ContinueAfterRestoreTest {
 
         assertThatThrownBy(() -> follower.submit(Sum.number(50), key).get(1, MINUTES))
                 .cause()
-                .isInstanceOfSatisfying(RaftException.Rejected.class, refusal -> assertThat(refusal.isBeforeRestore())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        refusal -> assertThat(refusal.isBeforeRestore()).isTrue());
     }
 
     @ParameterizedTest
@@ -120,8 +121,9 @@ class ContinueAfterRestoreTest {
 
         assertThatThrownBy(() -> follower.submit(Sum.number(50), key).get(1, MINUTES))
                 .cause()
-                .isInstanceOfSatisfying(RaftException.Rejected.class, refusal -> assertThat(refusal.isBeforeRestore())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        refusal -> assertThat(refusal.isBeforeRestore()).isTrue());
         assertThat(follower.submit(Sum.number(1)).get(1, MINUTES).result().getLong(0))
                 .isEqualTo(3);
     }

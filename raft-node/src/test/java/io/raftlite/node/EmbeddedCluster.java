@@ -101,6 +101,7 @@ final class EmbeddedCluster implements AutoCloseable {
         servers.forEach(Undertow::start);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private synchronized boolean passes(HttpServerExchange exchange, String to) {
         String from = exchange.getRequestHeaders().getFirst("X-Raft-Name");
         Link link = new Link(String.valueOf(from), to, exchange.getConnection());

@@ -40,7 +40,7 @@ class FaultyProgramTest {
         NodeConfig config = config().hideCommands(hides).build();
         Shop shop = new Shop(1, pieces -> 1 / (pieces - 7));
         try (RaftNode node = RaftNode.start(config, shop)) {
-            var unused = node.submit(shop, new Shop.Order(7));
+            var _ = node.submit(shop, new Shop.Order(7));
 
             assertThatThrownBy(() -> node.stopped().get(1, MINUTES)).hasMessageContaining("; it was applying " + text);
             try (InputStream status = address.resolve("/api/v1/status").toURL().openStream()) {
@@ -59,7 +59,7 @@ class FaultyProgramTest {
         Shop shop = new Shop(3, pieces -> 0);
         try (RaftNode node = RaftNode.start(config().build(), shop)) {
             node.submit(shop, new Shop.Order(1)).get(1, MINUTES);
-            var unused = node.raiseVersion(3);
+            var _ = node.raiseVersion(3);
 
             assertThatThrownBy(() -> node.stopped().get(1, MINUTES)).hasMessageContaining("was applying (version 3)");
         }

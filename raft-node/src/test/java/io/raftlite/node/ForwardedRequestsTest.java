@@ -70,9 +70,11 @@ class ForwardedRequestsTest {
                     .build();
             NODES.put(name, RaftGroups.builder(config).stores().start());
         }
-        await().atMost(LIMIT).ignoreExceptions().until(() -> NODES.get("A")
-                .create("orders", "store", Set.of("B", "C"), LIMIT)
-                .join());
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> NODES.get("A")
+                        .create("orders", "store", Set.of("B", "C"), LIMIT)
+                        .join());
         await().atMost(LIMIT)
                 .until(() -> send("ops", put(ORDERS + "/kv/x", "1")).startsWith("200"));
     }

@@ -89,11 +89,12 @@ class GroupOperationsTest {
     @Test
     void the_catalog_takes_a_snapshot_long_before_its_log_is_large() throws Exception {
         CompletableFuture<?>[] repeats = new CompletableFuture<?>[600];
-        Arrays.setAll(repeats, unused -> nodes.get("A").create("orders", "sum", Set.of("A"), WAIT));
+        Arrays.setAll(repeats, _ -> nodes.get("A").create("orders", "sum", Set.of("A"), WAIT));
         CompletableFuture.allOf(repeats).get(2, MINUTES);
 
-        await().atMost(WAIT).untilAsserted(() -> assertThat(directory.resolve("A/groups/_catalog"))
-                .isDirectoryContaining("glob:**.snap"));
+        await().atMost(WAIT)
+                .untilAsserted(
+                        () -> assertThat(directory.resolve("A/groups/_catalog")).isDirectoryContaining("glob:**.snap"));
         nodes.get("A").close();
         start("A");
         done(nodes.get("A").deleteGroup("orders", WAIT));
@@ -199,10 +200,11 @@ class GroupOperationsTest {
 
         start("C");
         String cluster = group("A").served().report().cluster();
-        await().atMost(WAIT).until(() -> nodes.get("C")
-                .find("orders")
-                .filter(group -> group.served().report().cluster().equals(cluster))
-                .isPresent());
+        await().atMost(WAIT)
+                .until(() -> nodes.get("C")
+                        .find("orders")
+                        .filter(group -> group.served().report().cluster().equals(cluster))
+                        .isPresent());
         assertThat(add("C", 100)).isEqualTo(110);
     }
 

@@ -123,7 +123,7 @@ class IndependentGroupsTest {
     private void createSlowly(String name) throws Exception {
         slow = name;
         // The result waits for the group. Without a wait, the create could fail before the catalog's first election.
-        var unused = node.create(name, "sum", Set.of(), WAIT);
+        var _ = node.create(name, "sum", Set.of(), WAIT);
         assertThat(isOpening.await(1, MINUTES)).isTrue();
     }
 
@@ -138,7 +138,7 @@ class IndependentGroupsTest {
     private void halt(String name, String failure) {
         failures.put(name, failure);
         CompletableFuture<Void> stopped = running.get(name).stopped();
-        var unused = running.get(name).submit(Sum.number(10));
+        var _ = running.get(name).submit(Sum.number(10));
         await().atMost(WAIT).until(stopped::isCompletedExceptionally);
     }
 
@@ -220,7 +220,7 @@ class IndependentGroupsTest {
         add("orders", 1);
         RaftNode halted = running.get("orders");
         DurableSum old = databases.get("orders");
-        var unused = halted.read(Sum.number(DurableSum.SLOW));
+        var _ = halted.read(Sum.number(DurableSum.SLOW));
         old.isQuerying.await();
         halt("orders", FULL);
         failures.clear();

@@ -47,7 +47,7 @@ class LeaderBalancerTest {
                 group.submit(Sum.number(1)).get();
             }
             try {
-                var unused = atB.get(0).read(() -> queryBegun.complete(true) && queryMayEnd.join());
+                var _ = atB.get(0).read(() -> queryBegun.complete(true) && queryMayEnd.join());
                 queryBegun.get();
                 if (isUnready) {
                     await().atMost(LIMIT)

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The futures that stay open while a node has no leader, or runs. */
 class LongWaitsTest {
     @Test
+    @SuppressWarnings("DistinctVarargsChecker")
     void waits_that_a_program_has_given_up_keep_no_memory(@TempDir Path data) throws Exception {
         Map<String, URI> members = Map.of(
                 "A",

@@ -82,10 +82,11 @@ class ManyGroupsTest {
             closer.start();
 
             try {
-                await().atMost(1, TimeUnit.MINUTES).untilAsserted(() -> assertThat(other.register())
-                        .failsWithin(Duration.ZERO)
-                        .withThrowableThat()
-                        .withCauseInstanceOf(RaftException.NodeStopped.class));
+                await().atMost(1, TimeUnit.MINUTES)
+                        .untilAsserted(() -> assertThat(other.register())
+                                .failsWithin(Duration.ZERO)
+                                .withThrowableThat()
+                                .withCauseInstanceOf(RaftException.NodeStopped.class));
                 assertThat(open).isNotDone();
             } finally {
                 closer.interrupt();

@@ -90,8 +90,9 @@ class NoIdentityTest {
             ByteBuffer call = CallWriter.calls(List.of(new Call.Transfer(NodeId.of("A"))));
 
             assertThatThrownBy(() -> node.group().callContext().take(NodeId.NONE, call.duplicate(), memory))
-                    .isInstanceOfSatisfying(ProblemException.class, refused -> assertThat(refused.problem())
-                            .isEqualTo(Problem.UNAUTHORIZED));
+                    .isInstanceOfSatisfying(
+                            ProblemException.class,
+                            refused -> assertThat(refused.problem()).isEqualTo(Problem.UNAUTHORIZED));
             assertThat(node.group().callContext().take(NodeId.of("B"), call, memory))
                     .succeedsWithin(Duration.ofMinutes(1));
         }

@@ -131,7 +131,7 @@ class NodeEndTest {
                     isAsked.countDown();
                     new CountDownLatch(1).await();
                 }));
-        var unused = HttpClient.newHttpClient()
+        var _ = HttpClient.newHttpClient()
                 .sendAsync(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.discarding());
         assertThat(isAsked.await(60, TimeUnit.SECONDS)).isTrue();
 

@@ -115,7 +115,7 @@ class OfflineBackupTest {
         Sum sum = new Sum(1);
         try (RaftNode node = start(directory.resolve("other"), sum)) {
             node.ready().join();
-            var unused = node.restore(file);
+            var _ = node.restore(file);
 
             assertThat(node.submit(sum, 1L).join()).isGreaterThan(last);
             assertThat(sum.total).isEqualTo(6);

@@ -55,10 +55,13 @@ class OtherClusterTest {
     private static void startCluster(LocalNodes<RaftGroups> nodes, String name) throws NodeException {
         startNode(nodes, name, "A");
         startNode(nodes, name, "B");
-        Map.of("orders", "store", "visits", "counter").forEach((group, kind) -> await().atMost(LIMIT)
-                .ignoreExceptions()
-                .until(() ->
-                        nodes.get("A").create(group, kind, Set.of("B"), LIMIT).join() != null));
+        Map.of("orders", "store", "visits", "counter")
+                .forEach((group, kind) -> await().atMost(LIMIT)
+                        .ignoreExceptions()
+                        .until(() -> nodes.get("A")
+                                        .create(group, kind, Set.of("B"), LIMIT)
+                                        .join()
+                                != null));
         await().atMost(LIMIT)
                 .until(() -> send(nodes, "PUT", "/groups/orders/api/v1/kv/where", name)
                                 .statusCode()

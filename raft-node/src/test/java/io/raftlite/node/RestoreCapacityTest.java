@@ -176,7 +176,7 @@ class RestoreCapacityTest {
         assertThatThrownBy(() -> node.restore(backup)).isInstanceOf(RaftException.Rejected.class);
         assertThatThrownBy(() -> node.backup(directory.resolve("failed"))).isInstanceOf(RuntimeException.class);
         paddingBytes = 0;
-        var unused = node.served().capture().join();
+        var _ = node.served().capture().join();
 
         // The first backup, the measurement, the copy for a rollback, and two that fail. The node may take a snapshot
         // too.

@@ -88,15 +88,16 @@ class SlowQueriesTest {
                         reports.read(true),
                         nodes.get("B").typed("typed", FLAGS, FLAGS).read(true));
 
-                await().atMost(LIMIT).until(() -> GROUPS.stream()
-                        .map(group -> nodes.get("A")
-                                .find(group)
-                                .orElseThrow()
-                                .group()
-                                .engine()
-                                .runner()
-                                .slowQueryMillis())
-                        .allMatch(millis -> millis.orElse(0) > ATTEMPT.toMillis()));
+                await().atMost(LIMIT)
+                        .until(() -> GROUPS.stream()
+                                .map(group -> nodes.get("A")
+                                        .find(group)
+                                        .orElseThrow()
+                                        .group()
+                                        .engine()
+                                        .runner()
+                                        .slowQueryMillis())
+                                .allMatch(millis -> millis.orElse(0) > ATTEMPT.toMillis()));
                 mayEnd.complete(true);
 
                 assertThat(results)

@@ -96,7 +96,7 @@ class StalledMembersTest {
         for (String id : ids) {
             hanging.put(id + group, new CompletableFuture<>());
         }
-        var unused = nodes.get("A").groups().get(group).submit(ByteBuffer.allocate(1));
+        var _ = nodes.get("A").groups().get(group).submit(ByteBuffer.allocate(1));
     }
 
     private HttpResponse<String> get(String id, String path) throws Exception {

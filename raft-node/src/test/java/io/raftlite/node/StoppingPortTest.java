@@ -34,7 +34,7 @@ class StoppingPortTest {
                 .build());
         Thread closer = new Thread(node::close);
         try {
-            var unused = node.group("orders", new Sum());
+            var _ = node.group("orders", new Sum());
             assertThat(closesConnection()).isFalse();
             closer.start();
 

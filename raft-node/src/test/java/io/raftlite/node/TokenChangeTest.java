@@ -74,9 +74,11 @@ class TokenChangeTest {
                     .build();
             nodes.put(name, RaftGroups.builder(config).stores().start());
         }
-        await().atMost(LIMIT).ignoreExceptions().until(() -> nodes.get("A")
-                .create("orders", "store", Set.of("B"), LIMIT)
-                .join());
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> nodes.get("A")
+                        .create("orders", "store", Set.of("B"), LIMIT)
+                        .join());
     }
 
     /** Asks A with the certificate of {@code web}, and with an {@code Authorization} unless that is empty. */
@@ -102,9 +104,10 @@ class TokenChangeTest {
     }
 
     private void requireBothUp(String token) {
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(get("/api/v1/overview", "Bearer " + token))
-                .startsWith("200")
-                .doesNotContain("\"up\":false"));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(get("/api/v1/overview", "Bearer " + token))
+                        .startsWith("200")
+                        .doesNotContain("\"up\":false"));
     }
 
     @Test

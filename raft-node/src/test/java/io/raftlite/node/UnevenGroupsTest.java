@@ -51,9 +51,10 @@ class UnevenGroupsTest {
         start("A").store("users");
 
         String atB = "/api/v1/forward/" + nodes.addresses().get("B").getAuthority();
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                        get(atB + "/groups/visits/api/v1/status").body())
-                .contains("\"commitIndex\""));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(
+                                get(atB + "/groups/visits/api/v1/status").body())
+                        .contains("\"commitIndex\""));
     }
 
     private HttpResponse<String> get(String path) throws Exception {

@@ -85,7 +85,7 @@ class UsedMachineTest {
     @Test
     void a_machine_that_a_check_has_replayed_is_refused() throws Exception {
         add(config(), new Sum(), 100);
-        var unused = RaftNode.check(config().build(), sum);
+        var _ = RaftNode.check(config().build(), sum);
 
         assertThatIllegalArgumentException().isThrownBy(() -> add(config(), sum, 1));
     }

@@ -153,14 +153,16 @@ class VersionRiseTest {
             assertThat(client.admin().checkData().differing()).isEmpty();
             assertThatThrownBy(client.admin()::raiseVersion)
                     .hasMessageContaining("C runs a release without versions")
-                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
-                            .isEqualTo("conflict"));
+                    .isInstanceOfSatisfying(
+                            RaftClientException.Refused.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo("conflict"));
             assertThatThrownBy(() ->
                             done(client.typed(LONGS::encode, LONGS::decode).submit(2L)))
                     .cause()
                     .hasMessageContaining("C runs a release without versions")
-                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
-                            .isEqualTo("conflict"));
+                    .isInstanceOfSatisfying(
+                            RaftClientException.Refused.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo("conflict"));
             nodes.stop("C");
             assertThatThrownBy(() -> client.admin().raiseVersion(2)).hasMessageContaining("C does not respond");
         }

@@ -20,7 +20,7 @@ final class BrokenMachineFault {
                         world.add(String.valueOf((char) ('A' + world.servers().size())));
                 server.spoil(fault.random().happens(0.3));
                 NodeId id = server.id();
-                var unused = leader.change(ConfigurationChange.of(new ConfigurationChange.Add(id, id.value(), true)))
+                var _ = leader.change(ConfigurationChange.of(new ConfigurationChange.Add(id, id.value(), true)))
                         .thenAccept(applied -> world.coverage().count(Situation.UNFIT_MEMBER));
                 startAgain(fault, server);
             });

@@ -154,7 +154,7 @@ final class ClientDriver {
      */
     private void awaitResult(CompletableFuture<Applied> result, AttemptCallback callback) {
         Attempt pending = new Attempt(callback);
-        var unused = result.whenComplete(
+        var _ = result.whenComplete(
                 (applied, failure) -> world.failures().checkInCallback(() -> pending.complete(applied, failure)));
         world.eventQueue()
                 .in(

@@ -34,7 +34,7 @@ final class CommandSequence {
 
     /** @param steps receives each command before it is applied, so that a failure can show it */
     CommandSequence(StateMachine model, Duration maxIdle, Lots random, List<Step> steps) {
-        var unused = ReleaseChecks.schemaOf(model);
+        var _ = ReleaseChecks.schemaOf(model);
         this.machine = new MachineHarness(model, false);
         this.timers = new TimerChecker(model);
         this.maxIdle = maxIdle;

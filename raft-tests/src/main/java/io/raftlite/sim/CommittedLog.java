@@ -62,7 +62,7 @@ final class CommittedLog {
         }
         if (index > 0) {
             // Refuses an index that the log has jumped over.
-            var unused = at(index);
+            var _ = at(index);
         }
         return states.isStateAt(index, other);
     }

@@ -138,7 +138,7 @@ final class Coverage implements Observer {
     public void onRead(SimServer server, Consistency consistency, CompletableFuture<Applied> response) {
         NodeId id = server.id();
         openReads.merge(id, 1, Integer::sum);
-        var unused = response.whenComplete((applied, failure) -> openReads.merge(id, -1, Integer::sum));
+        var _ = response.whenComplete((applied, failure) -> openReads.merge(id, -1, Integer::sum));
         Long sequence = readSequences.get(id);
         if (consistency == Consistency.LEASE && server.isLeader() && sequence != null) {
             leaseReads.put(id, sequence);

@@ -237,8 +237,9 @@ final class DatabaseChecks {
         ApplyContext last = new MachineHarness(peer.machine(), false)
                 .after(steps.subList(0, commands))
                 .last();
-        MachineCalls.run("restore, from a stream that gives a few bytes at a time,", () -> peer.machine()
-                .restore(last, MachineHarness.trickle(out.toByteArray(), TRICKLE_BYTES)));
+        MachineCalls.run(
+                "restore, from a stream that gives a few bytes at a time,",
+                () -> peer.machine().restore(last, MachineHarness.trickle(out.toByteArray(), TRICKLE_BYTES)));
         peer.continueFrom(new Commit(commands, new TreeMap<>()));
         peer.commit();
         requireCommit(peer, peer.lastCommit(), rule);

@@ -151,7 +151,7 @@ final class DatabaseHarness {
         records.put(key, ByteBuffer.wrap(record));
         commits.add(new Commit(applied, records));
         // A leader asks now, which may leave a read transaction open for the next call.
-        var unused = new MachineHarness(machine, false)
+        var _ = new MachineHarness(machine, false)
                 .after(steps.subList(0, applied))
                 .timer();
     }

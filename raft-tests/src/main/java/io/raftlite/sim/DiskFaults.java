@@ -45,7 +45,7 @@ final class DiskFaults {
     }
 
     static void takeSnapshot(FaultContext fault) {
-        var unused = fault.any().takeSnapshot();
+        var _ = fault.any().takeSnapshot();
     }
 
     static void failSnapshot(FaultContext fault) {

@@ -87,7 +87,7 @@ public final class DriverClient<M extends StateMachine> {
         Call<T> call = new Call<>(request);
         call.poll();
         openCalls++;
-        var unused = call.result.whenComplete((value, failure) -> openCalls--);
+        var _ = call.result.whenComplete((value, failure) -> openCalls--);
         return call.result;
     }
 
@@ -124,7 +124,7 @@ public final class DriverClient<M extends StateMachine> {
         private void attempt(String leader) {
             ReplicaDriver member = cluster.driver(leader);
             asked = member;
-            var unused = request.apply(leader).whenComplete((value, failure) -> {
+            var _ = request.apply(leader).whenComplete((value, failure) -> {
                 if (member.equals(asked)) {
                     asked = null;
                 }

@@ -276,7 +276,7 @@ public final class DriverCluster<M extends StateMachine, P> {
 
     /** Lets simulated time pass. */
     public void run(Duration time) {
-        var unused = runUntil(time, () -> false);
+        var _ = runUntil(time, () -> false);
     }
 
     /** Runs until a condition holds, or for {@code limit}, and returns whether it holds. */

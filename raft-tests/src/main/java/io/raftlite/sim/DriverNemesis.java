@@ -140,8 +140,9 @@ final class DriverNemesis {
     private void cutLinksTo(String id) {
         NodeId to = NodeId.of(id);
         world.record("the links to " + id + " are cut");
-        world.servers.keySet().stream().filter(from -> !from.equals(to)).forEach(from -> cluster.network()
-                .cut(from, to));
+        world.servers.keySet().stream()
+                .filter(from -> !from.equals(to))
+                .forEach(from -> cluster.network().cut(from, to));
     }
 
     private void cutAllPower(List<String> running) {

@@ -70,13 +70,17 @@ final class DriverNetwork {
     }
 
     void send(NodeId from, NodeId to, byte[] bytes) {
-        hold(() -> links.send(from, to, bytes.length, () -> process(to).ifPresent(receiver -> {
-            trace.add(
-                    events.now(),
-                    Arrays.hashCode(bytes),
-                    () -> from + " -> " + to + "  " + bytes.length + " bytes of the program");
-            receiver.receive(from, bytes.clone());
-        })));
+        hold(() -> links.send(
+                from,
+                to,
+                bytes.length,
+                () -> process(to).ifPresent(receiver -> {
+                    trace.add(
+                            events.now(),
+                            Arrays.hashCode(bytes),
+                            () -> from + " -> " + to + "  " + bytes.length + " bytes of the program");
+                    receiver.receive(from, bytes.clone());
+                })));
     }
 
     private void hold(Runnable send) {

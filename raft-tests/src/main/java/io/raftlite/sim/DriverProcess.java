@@ -170,7 +170,7 @@ public final class DriverProcess<M extends StateMachine> {
         }
         driver = member;
         member.report(own -> replica = own);
-        var unused = member.stopped().whenComplete((done, failure) -> {
+        var _ = member.stopped().whenComplete((done, failure) -> {
             hasStopped = true;
             world.record(id() + " has stopped its member");
             if (failure != null && !hasEnded && !world.checker.isRetired()) {

@@ -20,7 +20,7 @@ final class MachineCalls {
     private MachineCalls() {}
 
     static void run(String method, Action action) {
-        var unused = call(method, () -> {
+        var _ = call(method, () -> {
             action.run();
             return true;
         });

@@ -102,7 +102,7 @@ final class MajorityLossPhase {
             old.run(SLICE);
         }
         old.leader().ifPresent(leader -> {
-            var unused = leader.change(new ConfigurationChange(List.of(step), 0, false));
+            var _ = leader.change(new ConfigurationChange(List.of(step), 0, false));
         });
         old.run(SLICE.multipliedBy(5));
     }
@@ -125,7 +125,7 @@ final class MajorityLossPhase {
 
     private void write(SimServer leader) {
         for (long writes = random.between(1, 60); writes > 0; writes--) {
-            var unused = leader.submit(Registers.add("n", 1));
+            var _ = leader.submit(Registers.add("n", 1));
         }
     }
 
@@ -144,7 +144,7 @@ final class MajorityLossPhase {
         } else {
             step = new ConfigurationChange.Add(id, id.value(), true);
         }
-        var unused = leader.change(new ConfigurationChange(List.of(step), 0, false));
+        var _ = leader.change(new ConfigurationChange(List.of(step), 0, false));
         if (random.happens(0.3)) {
             survivor.crash();
             survivor.start();

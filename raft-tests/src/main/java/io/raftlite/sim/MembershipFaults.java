@@ -87,14 +87,14 @@ final class MembershipFaults {
 
     void add() {
         outsider().ifPresent(id -> {
-            var unused = change(addition(id));
+            var _ = change(addition(id));
         });
     }
 
     void remove() {
         if (!isAnyoneForeign() && configuration().members().size() > 2) {
             any(configuration().members()).ifPresent(member -> {
-                var unused = change(new ConfigurationChange.Remove(member.id()));
+                var _ = change(new ConfigurationChange.Remove(member.id()));
             });
         }
     }
@@ -102,36 +102,37 @@ final class MembershipFaults {
     void removeLeader() {
         if (!isAnyoneForeign() && configuration().voters().size() > 1) {
             world.leader().ifPresent(leader -> {
-                var unused = change(new ConfigurationChange.Remove(leader.id()));
+                var _ = change(new ConfigurationChange.Remove(leader.id()));
             });
         }
     }
 
     void promote() {
         anyMember(Member.Kind.LEARNER).ifPresent(learner -> {
-            var unused = change(new ConfigurationChange.Promote(learner.id()));
+            var _ = change(new ConfigurationChange.Promote(learner.id()));
         });
     }
 
     void demote() {
         if (!isAnyoneForeign()) {
             anyMember(Member.Kind.VOTER).ifPresent(voter -> {
-                var unused = change(new ConfigurationChange.Demote(voter.id()));
+                var _ = change(new ConfigurationChange.Demote(voter.id()));
             });
         }
     }
 
     void replace() {
         if (!isAnyoneForeign()) {
-            any(configuration().members()).ifPresent(member -> outsider().ifPresent(id -> {
-                var unused = change(new ConfigurationChange.Remove(member.id()), addition(id));
-            }));
+            any(configuration().members())
+                    .ifPresent(member -> outsider().ifPresent(id -> {
+                        var _ = change(new ConfigurationChange.Remove(member.id()), addition(id));
+                    }));
         }
     }
 
     /** Asks for the removal of a member. */
     void remove(NodeId id) {
-        var unused = change(new ConfigurationChange.Remove(id));
+        var _ = change(new ConfigurationChange.Remove(id));
     }
 
     /** Changes the address of a member; sometimes to one that is in use, which must be refused. */
@@ -140,7 +141,7 @@ final class MembershipFaults {
                 .ifPresent(member -> any(configuration().members()).ifPresent(other -> {
                     String address =
                             random.happens(0.2) ? other.address() : member.id().value() + ":" + random.between(1, 9);
-                    var unused = change(new ConfigurationChange.Move(member.id(), address))
+                    var _ = change(new ConfigurationChange.Move(member.id(), address))
                             .map(result -> result.thenAccept(
                                     applied -> world.coverage().count(Situation.MEMBER_MOVED)));
                 }));
@@ -157,7 +158,7 @@ final class MembershipFaults {
 
     private void removeAndAddAgain(NodeId id) {
         change(new ConfigurationChange.Remove(id)).ifPresent(result -> {
-            var unused = result.thenAccept(applied -> addAgain(id, 10));
+            var _ = result.thenAccept(applied -> addAgain(id, 10));
         });
     }
 
@@ -166,7 +167,7 @@ final class MembershipFaults {
             return;
         }
         world.eventQueue().in(random.between(0, 200 * MILLI), () -> {
-            var unused = change(addition(id));
+            var _ = change(addition(id));
             addAgain(id, tries - 1);
         });
     }
@@ -349,7 +350,7 @@ final class MembershipFaults {
         }
         server.allowBar();
         RepairStep.Kind kind = isBarred ? RepairStep.Kind.READMIT : RepairStep.Kind.BAR;
-        var unused = leader.repair(new RepairStep(kind, server.id(), status.configurationIndex(), /* force= */ true))
+        var _ = leader.repair(new RepairStep(kind, server.id(), status.configurationIndex(), /* force= */ true))
                 .thenAccept(applied -> {
                     if (isBarred) {
                         world.coverage().count(Situation.MEMBER_REPAIRED);

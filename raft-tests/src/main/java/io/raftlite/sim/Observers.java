@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 final class Observers {
     private final List<Observer> all;
 
+    @SuppressWarnings("ReferenceEquality")
     Observers(Observer... all) {
         this.all = new ArrayList<>(List.of(all));
         this.all.removeIf(one -> one == Observer.NONE);

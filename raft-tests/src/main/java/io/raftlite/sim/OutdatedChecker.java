@@ -149,7 +149,7 @@ final class OutdatedChecker implements Observer {
     @Override
     public void onRead(SimServer server, Consistency consistency, CompletableFuture<Applied> result) {
         if (proofs.containsKey(server.incarnation())) {
-            var unused = result.thenRun(() -> world.failures()
+            var _ = result.thenRun(() -> world.failures()
                     .checkInCallback(() -> require(
                             !proofs.containsKey(server.incarnation()),
                             () -> "an outdated copy serves a read: " + describe(server))));

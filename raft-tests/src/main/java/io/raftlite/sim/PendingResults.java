@@ -17,7 +17,7 @@ final class PendingResults {
         CompletableFuture<Applied> result = new CompletableFuture<>();
         long number = requests++;
         open.put(number, result);
-        var unused = result.whenComplete((applied, failure) -> open.remove(number));
+        var _ = result.whenComplete((applied, failure) -> open.remove(number));
         return result;
     }
 

@@ -70,7 +70,7 @@ final class PipelineClient implements Observer {
             boolean isKeyed = random.happens(0.5);
             lastKey += isKeyed && random.happens(0.7) ? 1 : 0;
             Origin origin = isKeyed ? new Origin.Keyed("pipelined " + lastKey) : new Origin.Anonymous();
-            var unused = server.submitHere(Registers.set(REGISTER, lastKey), origin)
+            var _ = server.submitHere(Registers.set(REGISTER, lastKey), origin)
                     .thenAccept(applied ->
                             world.failures().checkInCallback(() -> check(indexByPosition, position, applied)));
         }

@@ -73,7 +73,7 @@ final class ProcessFaults {
     static void transfer(FaultContext fault) {
         NodeId target = fault.random().happens(0.3) ? NodeId.NONE : fault.any().id();
         fault.world().leader().ifPresent(leader -> {
-            var unused = leader.transfer(target);
+            var _ = leader.transfer(target);
         });
     }
 

@@ -98,7 +98,7 @@ public final class ProtocolTrace {
             SpecActionMapper reader = of(server.id());
             long id = reader.reads();
             long run = reader.run();
-            var unused = result.thenAccept(applied -> {
+            var _ = result.thenAccept(applied -> {
                 if (reader.run() == run) {
                     lines.add(ProtocolTraceLine.of("answer", server.id())
                             .with("id", id)

@@ -67,7 +67,7 @@ final class QueryResultChecker {
             machine.migrate(entry);
         }
         log.command(index).ifPresent(bytes -> {
-            var unused = machine.apply(entry, bytes.duplicate());
+            var _ = machine.apply(entry, bytes.duplicate());
         });
     }
 

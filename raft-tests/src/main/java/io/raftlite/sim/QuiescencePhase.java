@@ -96,9 +96,10 @@ final class QuiescencePhase {
     }
 
     private void awaitNewLeader(SimServer oldLeader) {
-        await("the others have a leader again", MAX_FAILOVER_TIME, () -> world.leader()
-                .filter(leader -> leader != oldLeader)
-                .isPresent());
+        await(
+                "the others have a leader again",
+                MAX_FAILOVER_TIME,
+                () -> world.leader().filter(leader -> leader != oldLeader).isPresent());
     }
 
     private void await(String what, Duration limit, BooleanSupplier condition) {

@@ -77,7 +77,7 @@ final class ReplicaProcess implements SimProcess {
         if (hasCrashed()) {
             server.crash();
         } else {
-            iterate(unused -> {});
+            iterate(_ -> {});
         }
     }
 
@@ -139,7 +139,7 @@ final class ReplicaProcess implements SimProcess {
         world.observers().publish(one -> one.onEnqueue(server));
         events.add(event);
         if (!inIteration && events.size() == 1) {
-            world.eventQueue().in(0, () -> perform(unused -> {}, () -> server.id() + " hears what was done", 7));
+            world.eventQueue().in(0, () -> perform(_ -> {}, () -> server.id() + " hears what was done", 7));
         }
     }
 
@@ -239,7 +239,7 @@ final class ReplicaProcess implements SimProcess {
         if (isTooOld(cause)) {
             world.coverage().count(Situation.HALT_AT_RISE);
             server.end(this);
-            var unused = world.machines().migrate(server.id());
+            var _ = world.machines().migrate(server.id());
             world.eventQueue().in(0, () -> {
                 if (!server.isRunning()) {
                     server.start();

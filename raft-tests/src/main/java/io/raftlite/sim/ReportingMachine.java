@@ -87,7 +87,7 @@ final class ReportingMachine extends ForwardingMachine {
     }
 
     private void run(Runnable method) {
-        var unused = call(() -> {
+        var _ = call(() -> {
             method.run();
             return true;
         });

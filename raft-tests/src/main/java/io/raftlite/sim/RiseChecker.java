@@ -39,7 +39,7 @@ final class RiseChecker implements Observer {
             requested = Math.max(requested, version);
         }
         if (isCommand) {
-            var unused = server.submit(VersionedRegisters.commandOf(version));
+            var _ = server.submit(VersionedRegisters.commandOf(version));
         } else {
             Rollout.request(server, version);
         }

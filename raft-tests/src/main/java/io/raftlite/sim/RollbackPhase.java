@@ -156,8 +156,8 @@ final class RollbackPhase {
     }
 
     private void use(SimServer server) {
-        var unusedWrite = server.submit(Registers.add("n", 1));
-        var unusedRead = server.read(Registers.get("n"), Consistency.STALE);
+        var _ = server.submit(Registers.add("n", 1));
+        var _ = server.read(Registers.get("n"), Consistency.STALE);
     }
 
     /** Checks that the good side serves, and that the copy follows it again. Its disk is replaced only if it may have a second history. */
@@ -190,7 +190,7 @@ final class RollbackPhase {
 
     private void takeRepairStep(SimServer leader, SimServer copy, boolean isBarred, boolean needsDisk) {
         if (leader.equals(copy)) {
-            var unused = leader.transfer(NodeId.NONE);
+            var _ = leader.transfer(NodeId.NONE);
             return;
         }
         if (isBarred && needsDisk) {
@@ -200,7 +200,7 @@ final class RollbackPhase {
         }
         copy.allowBar();
         RepairStep.Kind kind = isBarred ? RepairStep.Kind.READMIT : RepairStep.Kind.BAR;
-        var unused = leader.repair(new RepairStep(kind, copy.id(), 0, /* force= */ true));
+        var _ = leader.repair(new RepairStep(kind, copy.id(), 0, /* force= */ true));
     }
 
     private void startAll() {

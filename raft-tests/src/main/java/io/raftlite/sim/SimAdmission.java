@@ -81,21 +81,24 @@ final class SimAdmission {
     /** Returns a request with another envelope. */
     private static Message with(Envelope envelope, Message request) {
         long term = request.term();
-        if (request instanceof Message.AppendRequest append) {
-            return new Message.AppendRequest(
-                    envelope, term, append.previous(), append.entries(), append.leaderCommit(), append.readSequence());
-        } else if (request instanceof Message.Heartbeat beat) {
-            return new Message.Heartbeat(
-                    envelope, term, beat.leaderCommit(), beat.readSequence(), beat.leaseMillis(), beat.sleeps());
-        } else if (request instanceof Message.PreVoteRequest preVote) {
-            return new Message.PreVoteRequest(envelope, term, preVote.lastLog());
-        } else if (request instanceof Message.VoteRequest vote) {
-            return new Message.VoteRequest(envelope, term, vote.lastLog(), vote.transfer());
-        } else if (request instanceof Message.InstallSnapshot offer) {
-            return new Message.InstallSnapshot(envelope, term, offer.snapshot(), offer.session(), offer.readSequence());
-        }
-        return request instanceof Message.TimeoutNow
-                ? new Message.TimeoutNow(envelope, term)
-                : new Message.ReadIndexRequest(envelope, term);
+        return switch (request) {
+            case Message.AppendRequest append ->
+                new Message.AppendRequest(
+                        envelope,
+                        term,
+                        append.previous(),
+                        append.entries(),
+                        append.leaderCommit(),
+                        append.readSequence());
+            case Message.Heartbeat beat ->
+                new Message.Heartbeat(
+                        envelope, term, beat.leaderCommit(), beat.readSequence(), beat.leaseMillis(), beat.sleeps());
+            case Message.PreVoteRequest preVote -> new Message.PreVoteRequest(envelope, term, preVote.lastLog());
+            case Message.VoteRequest vote -> new Message.VoteRequest(envelope, term, vote.lastLog(), vote.transfer());
+            case Message.InstallSnapshot offer ->
+                new Message.InstallSnapshot(envelope, term, offer.snapshot(), offer.session(), offer.readSequence());
+            case Message.TimeoutNow _ -> new Message.TimeoutNow(envelope, term);
+            default -> new Message.ReadIndexRequest(envelope, term);
+        };
     }
 }

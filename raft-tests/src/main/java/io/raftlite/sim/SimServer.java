@@ -244,7 +244,7 @@ public final class SimServer {
     }
 
     private CompletableFuture<Applied> checked(ByteBuffer command, CompletableFuture<Applied> result) {
-        var unused = result.thenAccept(applied ->
+        var _ = result.thenAccept(applied ->
                 world.failures().checkInCallback(() -> world.checker().acknowledged(applied, command.duplicate())));
         return result;
     }
@@ -269,7 +269,7 @@ public final class SimServer {
         if (process != null) {
             process.read(query, consistency, minIndex, result);
         }
-        var unused = result.thenAccept(applied ->
+        var _ = result.thenAccept(applied ->
                 world.failures().checkInCallback(() -> world.checker().served(this, applied.index())));
         return result;
     }

@@ -111,8 +111,9 @@ public final class Simulation {
 
     /** Returns the clock that the process of a server reads. All groups of a host read the clock of its first group. */
     private SimClock processClock(NodeId id) {
-        return builder.sibling.map(other -> other.processClock(id)).orElseGet(() -> server(id)
-                .clock());
+        return builder.sibling
+                .map(other -> other.processClock(id))
+                .orElseGet(() -> server(id).clock());
     }
 
     /** Returns whether a {@link SimProcess.Host} runs the processes, which then forward commands to their leader. */
@@ -598,15 +599,18 @@ public final class Simulation {
                 !isOfOtherLog || checker.isRetired() || !to.isRunning() || !isResponseToOtherLog(message),
                 () -> "logs are never spliced: " + from + " responds to a server with another log: " + message);
         Supplier<Optional<Message>> arrival = admission.send(from, to, message);
-        network.send(message, () -> arrival.get()
-                .ifPresentOrElse(
-                        admitted -> {
-                            if (isOfOtherLog && mayJoin(to, admitted)) {
-                                retireCheckers();
-                            }
-                            to.receive(admitted);
-                        },
-                        () -> observers.publish(one -> one.onMessageLost(message, "its sender is not admitted"))));
+        network.send(
+                message,
+                () -> arrival.get()
+                        .ifPresentOrElse(
+                                admitted -> {
+                                    if (isOfOtherLog && mayJoin(to, admitted)) {
+                                        retireCheckers();
+                                    }
+                                    to.receive(admitted);
+                                },
+                                () -> observers.publish(
+                                        one -> one.onMessageLost(message, "its sender is not admitted"))));
     }
 
     /** Returns whether a request may draw a server into the log of its sender, as is right for one without a committed id. */

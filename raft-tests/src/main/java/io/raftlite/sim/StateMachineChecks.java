@@ -374,7 +374,7 @@ final class StateMachineChecks {
         MachineHarness other = plain();
         for (Step step : steps) {
             asked.requireEqualResults(asked.apply(step), other.apply(step), () -> rule + "their answers to " + step);
-            var unused = asked.timer();
+            var _ = asked.timer();
         }
         requireAlike(asked, other, List.of(), rule);
     }

@@ -113,7 +113,7 @@ final class StorageWorkload {
             append(0, random.between(1, 6));
         }
         if (random.happens(0.5)) {
-            var unused = fixture.beginLoad(before + 1, Long.MAX_VALUE);
+            var _ = fixture.beginLoad(before + 1, Long.MAX_VALUE);
         }
         fixture.storage().compact(compacted);
     }

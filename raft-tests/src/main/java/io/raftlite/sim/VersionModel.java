@@ -16,7 +16,7 @@ final class VersionModel {
     private final TreeMap<Long, Integer> versions = new TreeMap<>();
 
     VersionModel(StateMachine model) {
-        var unused = ReleaseChecks.schemaOf(model);
+        var _ = ReleaseChecks.schemaOf(model);
         versions.put(0L, knownTo(model).existing());
     }
 

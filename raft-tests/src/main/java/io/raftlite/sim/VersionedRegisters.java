@@ -76,7 +76,7 @@ final class VersionedRegisters implements StateMachine {
     @Override
     public void migrate(ApplyContext entry) {
         requireMigratedTo(entry.version() - 1);
-        var unused = registers.get().apply(entry, Registers.add(MIGRATIONS, 1));
+        var _ = registers.get().apply(entry, Registers.add(MIGRATIONS, 1));
     }
 
     private void requireMigratedTo(int version) {

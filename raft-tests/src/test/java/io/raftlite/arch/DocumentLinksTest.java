@@ -50,8 +50,9 @@ class DocumentLinksTest {
             }
         }
 
-        assertThat(named).isNotEmpty().allSatisfy(page -> assertThat(MANUAL.resolve(page))
-                .exists());
+        assertThat(named)
+                .isNotEmpty()
+                .allSatisfy(page -> assertThat(MANUAL.resolve(page)).exists());
     }
 
     private static List<Path> documents() throws IOException {

@@ -112,19 +112,23 @@ final class ClientCalls {
                 row("node.submit, idempotency key", i -> leader.submit(bytes(i), new Origin.Keyed(id()))),
                 row("TypedClient.submit", i -> typed.submit(1L)),
                 row("TypedClient.submit, idempotency key", i -> typed.submit(1L, id())),
-                row("Transaction, condition and set", i -> store.transaction()
-                        .ifValue(key(i), VALUE)
-                        .set(key(i), VALUE)
-                        .submit()),
+                row(
+                        "Transaction, condition and set",
+                        i -> store.transaction()
+                                .ifValue(key(i), VALUE)
+                                .set(key(i), VALUE)
+                                .submit()),
                 row(
                         "Transaction, get and set",
                         i -> store.transaction().get(key(i)).set(key(i), VALUE).submit()),
                 row(
                         "Transaction, get and set of one key",
                         i -> store.transaction().get(key(0)).set(key(0), VALUE).submit()),
-                row("Transaction, set with a TTL", i -> store.transaction()
-                        .set("t/" + i, VALUE, lease.ttl())
-                        .submit()),
+                row(
+                        "Transaction, set with a TTL",
+                        i -> store.transaction()
+                                .set("t/" + i, VALUE, lease.ttl())
+                                .submit()),
                 row(
                         "Transaction, set with a lease",
                         i -> store.transaction().set("l/" + i, VALUE, lease).submit()));
@@ -145,17 +149,21 @@ final class ClientCalls {
                             i -> lock.transaction().set(key(i), VALUE).submit());
                 }),
                 blocking("set, blocking", i -> store.set(key(i), VALUE).join()),
-                blocking("Lock.acquire and close", i -> Lock.acquire(store, "lock/" + i, MINUTE)
-                        .close()),
+                blocking(
+                        "Lock.acquire and close",
+                        i -> Lock.acquire(store, "lock/" + i, MINUTE).close()),
                 blocking(
                         "Lock.tryAcquire and close",
                         i -> Lock.tryAcquire(store, "lock/" + i).orElseThrow().close()),
-                blocking("ReadWriteLock.read and close", i -> ReadWriteLock.read(store, "rw/" + i, MINUTE)
-                        .close()),
-                blocking("ReadWriteLock.write and close", i -> ReadWriteLock.write(store, "rw/" + i, MINUTE)
-                        .close()),
-                blocking("Semaphore.acquire and close", i -> Semaphore.acquire(store, "permit/" + i, 2, MINUTE)
-                        .close()),
+                blocking(
+                        "ReadWriteLock.read and close",
+                        i -> ReadWriteLock.read(store, "rw/" + i, MINUTE).close()),
+                blocking(
+                        "ReadWriteLock.write and close",
+                        i -> ReadWriteLock.write(store, "rw/" + i, MINUTE).close()),
+                blocking(
+                        "Semaphore.acquire and close",
+                        i -> Semaphore.acquire(store, "permit/" + i, 2, MINUTE).close()),
                 blocking("Registration and close", i -> new Registration(store, "service", "at" + i).close()),
                 blocking("LeaderElection, lead and close", this::lead),
                 blocking(
@@ -197,10 +205,12 @@ final class ClientCalls {
                 row("holder", i -> store.holder("held")),
                 row("commonVersion", i -> echo.commonVersion()),
                 row("status", i -> store.status()),
-                blocking("watch and close", i -> store.watch(key(i), change -> {})
-                        .close()),
-                blocking("watchPrefix and close", i -> store.watchPrefix(key(i), change -> {})
-                        .close()),
+                blocking(
+                        "watch and close",
+                        i -> store.watch(key(i), change -> {}).close()),
+                blocking(
+                        "watchPrefix and close",
+                        i -> store.watchPrefix(key(i), change -> {}).close()),
                 blocking("CachedKeys and close", i -> new CachedKeys(store, key(i)).close()),
                 blocking("ClusterAdmin.members", i -> store.admin().members()),
                 blocking("ClusterAdmin.locks", i -> store.admin().locks("held")),
@@ -229,8 +239,9 @@ final class ClientCalls {
 
     private Call watchedWrites() {
         Map<String, CompletableFuture<KeyChange>> expected = new ConcurrentHashMap<>();
-        Watch watch = store.watchPrefix("w/", change -> Objects.requireNonNull(expected.remove(change.key()))
-                .complete(change));
+        Watch watch = store.watchPrefix(
+                "w/",
+                change -> Objects.requireNonNull(expected.remove(change.key())).complete(change));
         return closing(watch::close, slot -> {
             CompletableFuture<KeyChange> seen = new CompletableFuture<>();
             expected.put("w/" + slot, seen);

@@ -172,7 +172,7 @@ public final class ClientCallsBenchmark {
             long begunNanos = System.nanoTime();
             while (System.nanoTime() - begunNanos < nanos) {
                 int slot = take(free, row);
-                var unused = call.begin(slot).whenComplete((result, failure) -> {
+                var _ = call.begin(slot).whenComplete((result, failure) -> {
                     if (failure == null) {
                         done.increment();
                     } else {

@@ -248,7 +248,7 @@ public final class StateOnDiskBenchmark implements AutoCloseable {
         long count = 0;
         for (; condition.test(count) && failure.get() == null; count++) {
             callers.acquire();
-            var unused = client.submit(commands.apply(count)).whenComplete((result, failed) -> {
+            var _ = client.submit(commands.apply(count)).whenComplete((result, failed) -> {
                 failure.compareAndSet(null, failed);
                 callers.release();
             });

@@ -132,7 +132,7 @@ public final class TimerBenchmark {
         try (RaftGroups host =
                 RaftGroups.start(NodeConfig.builder("timers", args[1], members).build())) {
             for (int group = 0; group < groups; group++) {
-                var unused = host.group("g" + group, new PrintingAlarms("g" + group));
+                var _ = host.group("g" + group, new PrintingAlarms("g" + group));
             }
             host.groups().values().forEach(group -> group.ready().join());
             System.out.println("idle");

@@ -86,16 +86,19 @@ public final class TypedSnapshotBenchmark extends TypedMachine<Long, Long, Map<S
 
     private static AtomicLong observePauses() {
         AtomicLong longest = new AtomicLong();
-        ManagementFactory.getGarbageCollectorMXBeans().forEach(collector -> ((NotificationEmitter) collector)
-                .addNotificationListener(
-                        (event, unused) -> {
-                            var pause = GarbageCollectionNotificationInfo.from((CompositeData) event.getUserData());
-                            if (!pause.getGcCause().equals("System.gc()")) {
-                                longest.accumulateAndGet(pause.getGcInfo().getDuration(), Math::max);
-                            }
-                        },
-                        null,
-                        null));
+        ManagementFactory.getGarbageCollectorMXBeans()
+                .forEach(collector -> ((NotificationEmitter) collector)
+                        .addNotificationListener(
+                                (event, _) -> {
+                                    var pause =
+                                            GarbageCollectionNotificationInfo.from((CompositeData) event.getUserData());
+                                    if (!pause.getGcCause().equals("System.gc()")) {
+                                        longest.accumulateAndGet(
+                                                pause.getGcInfo().getDuration(), Math::max);
+                                    }
+                                },
+                                null,
+                                null));
         return longest;
     }
 }

@@ -49,12 +49,11 @@ final class ValueNode {
 
     /** Takes the machine, the port on which it listens, and the {@link RealCluster#arguments}. */
     public static void main(String[] args) throws Exception {
-        StateMachine machine =
-                switch (Machine.valueOf(args[0])) {
-                    case MEMORY -> new ValueCommands.InMemory();
-                    case ROCKSDB -> new RocksDbMachine();
-                    case SQLITE -> new SqliteMachine();
-                };
+        StateMachine machine = switch (Machine.valueOf(args[0])) {
+            case MEMORY -> new ValueCommands.InMemory();
+            case ROCKSDB -> new RocksDbMachine();
+            case SQLITE -> new SqliteMachine();
+        };
         try (RaftNode node = RaftNode.start(
                 RealCluster.config("values", List.of(args).subList(2, args.length))
                         .listen("127.0.0.1", Integer.parseInt(args[1]))

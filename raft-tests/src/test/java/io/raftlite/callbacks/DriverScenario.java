@@ -104,8 +104,9 @@ final class DriverScenario implements Scheduler {
         ReplicaDriver.Builder builder = builder(id, new Counter(new Fault("", false, false)))
                 .config(config -> config.snapshotBytes(1).logCacheBytes(1))
                 .inMemory(id::hashCode)
-                .transport(this::deliver, (peer, snapshot) -> members.get(peer.toString())
-                        .openSnapshot(snapshot));
+                .transport(
+                        this::deliver,
+                        (peer, snapshot) -> members.get(peer.toString()).openSnapshot(snapshot));
         members.put(id, builder.start(this));
     }
 

@@ -116,8 +116,10 @@ final class NodeScenario {
                 step("the first group", () -> node.create("first", "counter", Set.of(), LIMIT));
                 step("the faulty group", () -> node.create("faulty", "counter", Set.of(), Duration.ZERO));
                 step("the next group", () -> node.create("next", "typed", Set.of(), LIMIT));
-                step("a wait", () -> node.typed("next", Codec.of(Long.class), Codec.of(Long.class))
-                        .awaitState(0L, any -> fault.at("TypedGroup.awaitState", true), LIMIT));
+                step(
+                        "a wait",
+                        () -> node.typed("next", Codec.of(Long.class), Codec.of(Long.class))
+                                .awaitState(0L, any -> fault.at("TypedGroup.awaitState", true), LIMIT));
                 step("a command", () -> node.find("first").orElseThrow().submit(Counter.bytes(1)));
             }
         }

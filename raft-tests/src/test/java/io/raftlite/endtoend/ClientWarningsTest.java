@@ -93,8 +93,9 @@ class ClientWarningsTest {
 
             candidate.close();
 
-            await().atMost(WAIT).until(() -> lines(Level.DEBUG).stream()
-                    .anyMatch(line -> line.startsWith("no candidate any more")));
+            await().atMost(WAIT)
+                    .until(() ->
+                            lines(Level.DEBUG).stream().anyMatch(line -> line.startsWith("no candidate any more")));
             assertThat(lines(Level.WARN)).isEmpty();
             assertThat(outcomes).isEmpty();
         }

@@ -120,8 +120,9 @@ class ClusterMaintenanceTest {
                 assertThat(client.exitCode()).as(client.text()).isZero();
             }
 
-            cluster.await("it to vote again", () -> "voter"
-                    .equals(cluster.members(leader).get(url)));
+            cluster.await(
+                    "it to vote again",
+                    () -> "voter".equals(cluster.members(leader).get(url)));
             assertThat(cluster.value(restored, "x")).isEqualTo("1");
         }
     }

@@ -109,7 +109,7 @@ class ConnectionStormTest {
             for (Lease lease : leases) {
                 CompletableFuture<Boolean> first = new CompletableFuture<>();
                 lease.monitorKey("any", first::complete);
-                var unused = first.thenRun(renewed::countDown);
+                var _ = first.thenRun(renewed::countDown);
             }
             renewed.await();
             new Thread(new FutureTask<>(() -> storm(urls.get(leader)))).start();

@@ -123,9 +123,13 @@ class DoctorTest {
                 + now.get(2);
         restart(before, before, client -> client.set("x", "1").join());
 
-        restart(now, before, client -> Awaitility.await("the advice")
-                .atMost(RunningProcess.LIMIT)
-                .until(() -> advice(client).contains("restart each of them with the new ones: --peers " + moved)));
+        restart(
+                now,
+                before,
+                client -> Awaitility.await("the advice")
+                        .atMost(RunningProcess.LIMIT)
+                        .until(() ->
+                                advice(client).contains("restart each of them with the new ones: --peers " + moved)));
         restart(now, now, client -> assertThat(client.get("x").join()).contains("1"));
     }
 

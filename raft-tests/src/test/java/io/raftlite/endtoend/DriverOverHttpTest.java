@@ -127,8 +127,9 @@ class DriverOverHttpTest {
     void a_member_catches_up_by_a_snapshot_and_is_refused_with_another_disk() throws Exception {
         IDS.forEach(id -> start(id, id));
         write("first");
-        await().atMost(RunningProcess.LIMIT).until(() -> members.get("A").status().configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get("A").status().configuration().members().stream()
+                        .allMatch(member -> member.incarnation() != 0));
         stop("C");
         String large = "x".repeat(500_000);
         write(large);
@@ -144,10 +145,12 @@ class DriverOverHttpTest {
         }
 
         start("C", "C");
-        await().atMost(RunningProcess.LIMIT).ignoreExceptions().until(() -> members.get("C")
-                .read(() -> machines.get("C").text)
-                .get()
-                .equals(large));
+        await().atMost(RunningProcess.LIMIT)
+                .ignoreExceptions()
+                .until(() -> members.get("C")
+                        .read(() -> machines.get("C").text)
+                        .get()
+                        .equals(large));
         assertThat(members.get("C").status().firstIndex()).isGreaterThan(1);
 
         stop("C");
@@ -229,8 +232,9 @@ class DriverOverHttpTest {
     @Tag("long")
     void a_recovered_member_ignores_its_old_cluster_and_takes_a_new_member() throws Exception {
         IDS.forEach(id -> start(id, id));
-        await().atMost(RunningProcess.LIMIT).until(() -> members.get("B").status().configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get("B").status().configuration().members().stream()
+                        .allMatch(member -> member.incarnation() != 0));
         write("kept");
         await().atMost(RunningProcess.LIMIT).until(() -> machines.get("A").text.equals("kept"));
         for (String id : IDS) {
@@ -315,8 +319,9 @@ class DriverOverHttpTest {
     }
 
     private void awaitRefusal(String at, String peer, PeerRefusal.Reason reason) {
-        await().atMost(RunningProcess.LIMIT).until(() -> members.get(at).refusals().stream()
-                .anyMatch(refusal -> refusal.peer().equals(NodeId.of(peer)) && refusal.reason() == reason));
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get(at).refusals().stream()
+                        .anyMatch(refusal -> refusal.peer().equals(NodeId.of(peer)) && refusal.reason() == reason));
     }
 
     @Test
@@ -324,8 +329,9 @@ class DriverOverHttpTest {
     void both_ends_say_why_a_member_is_refused() throws Exception {
         IDS.forEach(id -> start(id, id));
         write("first");
-        await().atMost(RunningProcess.LIMIT).until(() -> members.get("A").status().configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get("A").status().configuration().members().stream()
+                        .allMatch(member -> member.incarnation() != 0));
         stop("C");
         write("without C");
         String leader = members.get("A").awaitLeader().get(1, MINUTES).value();

@@ -136,7 +136,7 @@ class DriverThreadsTest {
 
     /** Submits commands whose callbacks are all added before the first one is applied, and returns a plain future of all. */
     private CompletableFuture<Void> withCallbacks(ReplicaDriver member, int count, Function<Long, ?> callback) {
-        var unused = member.submit(sum, BLOCKS);
+        var _ = member.submit(sum, BLOCKS);
         CompletableFuture<?>[] all = IntStream.range(0, count)
                 .mapToObj(each -> member.submit(sum, 1L).thenApply(callback))
                 .toArray(CompletableFuture[]::new);
@@ -183,9 +183,12 @@ class DriverThreadsTest {
     void callbacks_may_wait_for_a_chain_of_requests() throws Exception {
         ReplicaDriver member = leader();
 
-        CompletableFuture<Void> all = withCallbacks(member, 8, total -> member.read(() -> 1)
-                .thenCompose(first -> member.read(() -> 2))
-                .join());
+        CompletableFuture<Void> all = withCallbacks(
+                member,
+                8,
+                total -> member.read(() -> 1)
+                        .thenCompose(first -> member.read(() -> 2))
+                        .join());
 
         assertThat(all).succeedsWithin(RunningProcess.LIMIT);
     }
@@ -194,8 +197,10 @@ class DriverThreadsTest {
     void callbacks_may_wait_for_their_requests_through_a_plain_future() throws Exception {
         ReplicaDriver member = leader();
 
-        CompletableFuture<Void> all =
-                withCallbacks(member, 8, total -> CompletableFuture.allOf(member.read(() -> 1), member.read(() -> 2))
+        CompletableFuture<Void> all = withCallbacks(
+                member,
+                8,
+                total -> CompletableFuture.allOf(member.read(() -> 1), member.read(() -> 2))
                         .join());
 
         assertThat(all).succeedsWithin(RunningProcess.LIMIT);
@@ -233,7 +238,7 @@ class DriverThreadsTest {
     void requests_and_the_stop_end_while_callbacks_block_for_good() throws Exception {
         ReplicaDriver member = leader();
         AtomicInteger blocked = new AtomicInteger();
-        var unused = withCallbacks(member, 20, total -> {
+        var _ = withCallbacks(member, 20, total -> {
             blocked.incrementAndGet();
             return released.join();
         });
@@ -299,9 +304,9 @@ class DriverThreadsTest {
         first.complete(null);
         stalled.get(1, MINUTES);
         CompletableFuture<Void> called = new CompletableFuture<>();
-        var unused = member.stopped().thenRun(() -> called.complete(null));
+        var _ = member.stopped().thenRun(() -> called.complete(null));
 
-        var unusedStop = member.stop();
+        var _ = member.stop();
         pool.shutdownNow();
 
         assertThat(called).succeedsWithin(RunningProcess.LIMIT);
@@ -399,6 +404,7 @@ class DriverThreadsTest {
     }
 
     @Test
+    @SuppressWarnings("DistinctVarargsChecker")
     void polling_for_the_stop_keeps_no_memory_and_loses_no_callback() throws Exception {
         ReplicaDriver member = leader();
         CompletableFuture<?> combined = CompletableFuture.allOf(member.stopped(), member.stopped());

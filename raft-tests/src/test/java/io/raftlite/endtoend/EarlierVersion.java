@@ -36,12 +36,6 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
             SystemCommand.run("git", "clone", "--quiet", "--no-checkout", root.toString(), folder.toString());
         }
         SystemCommand.run("git", "-C", folder.toString(), "checkout", "--quiet", commit.hash());
-        // Release 1.0 leaves Maven 48 MB for compiled code, and its checks may need more.
-        Files.writeString(
-                Files.createDirectories(folder.resolve(".mvn")).resolve("jvm.config"),
-                "\n-XX:ReservedCodeCacheSize=128m\n",
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
         SystemCommand.maven(
                 "--file",
                 folder.resolve("pom.xml").toString(),

@@ -253,8 +253,9 @@ class EmergenciesTest {
         FOUNDERS.forEach(this::start);
         done("health --wait 80s");
         start("E");
-        await().atMost(RunningProcess.LIMIT).untilAsserted(() -> assertThat(done("groups -o json"))
-                .contains(NODES.stream().map(node -> '"' + node + '"').toList()));
+        await().atMost(RunningProcess.LIMIT)
+                .untilAsserted(() -> assertThat(done("groups -o json"))
+                        .contains(NODES.stream().map(node -> '"' + node + '"').toList()));
     }
 
     private void start(String id) {

@@ -87,8 +87,9 @@ class FirstDraftTest {
                     .failsWithin(WAIT)
                     .withThrowableThat()
                     .havingCause()
-                    .isInstanceOfSatisfying(RaftClientException.class, failure -> assertThat(failure.code())
-                            .isEqualTo("unreadable-result"));
+                    .isInstanceOfSatisfying(
+                            RaftClientException.class,
+                            failure -> assertThat(failure.code()).isEqualTo("unreadable-result"));
         }
         assertThat(b.submit(codecs, "vase"))
                 .failsWithin(WAIT)

@@ -93,9 +93,10 @@ class FrameworkRecipesTest {
                 .POST(HttpRequest.BodyPublishers.ofString("{\"leases\":[\"" + lease.id() + "\"]}"))
                 .build();
         HttpClient http = HttpClient.newHttpClient();
-        await().atMost(WAIT).until(() -> http.send(renewal, HttpResponse.BodyHandlers.ofString())
-                .body()
-                .contains("\"renewed\":[]"));
+        await().atMost(WAIT)
+                .until(() -> http.send(renewal, HttpResponse.BodyHandlers.ofString())
+                        .body()
+                        .contains("\"renewed\":[]"));
     }
 
     @Test

@@ -38,7 +38,7 @@ final class GroupLoad implements AutoCloseable {
 
     GroupLoad(RaftClient cluster) {
         this.cluster = cluster;
-        var unused = timer.scheduleWithFixedDelay(this::write, 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::write, 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void add(String group) {

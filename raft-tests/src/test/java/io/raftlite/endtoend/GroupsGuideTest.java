@@ -174,9 +174,11 @@ class GroupsGuideTest {
         run(replace, Optional.of("C is no member of any group; nothing was done"));
 
         try (RaftClient client = RaftClient.connect("localhost:" + ports.get(0))) {
-            assertThat(client.admin().listGroups().all()).hasSize(2).allSatisfy(group -> assertThat(group.members())
-                    .extracting(Groups.Node::id)
-                    .containsExactly("A", "B", "D"));
+            assertThat(client.admin().listGroups().all())
+                    .hasSize(2)
+                    .allSatisfy(group -> assertThat(group.members())
+                            .extracting(Groups.Node::id)
+                            .containsExactly("A", "B", "D"));
         }
     }
 

@@ -64,7 +64,7 @@ class GrowAndShrinkTest {
                 run("health", "--all", "--wait", "2m");
                 createGroups(client);
                 GROUPS.forEach(load::add);
-                var unused = observer.scheduleWithFixedDelay(this::countVoters, 0, 200, TimeUnit.MILLISECONDS);
+                var _ = observer.scheduleWithFixedDelay(this::countVoters, 0, 200, TimeUnit.MILLISECONDS);
 
                 grow(client);
                 loseZone(client);
@@ -111,14 +111,16 @@ class GrowAndShrinkTest {
 
         assertThat(run("groups", "rebalance")).contains("nothing to move");
         List<Groups.Group> groups = created(client);
-        assertThat(groups).allSatisfy(group -> assertThat(group.members())
-                .extracting(member -> ZONES.get(member.id()))
-                .containsExactlyInAnyOrder("one", "two", "three"));
-        ZONES.keySet().forEach(node -> assertThat(groups)
-                .filteredOn(group ->
-                        group.members().stream().anyMatch(member -> member.id().equals(node)))
-                .as("the groups of " + node)
-                .hasSize(30));
+        assertThat(groups)
+                .allSatisfy(group -> assertThat(group.members())
+                        .extracting(member -> ZONES.get(member.id()))
+                        .containsExactlyInAnyOrder("one", "two", "three"));
+        ZONES.keySet()
+                .forEach(node -> assertThat(groups)
+                        .filteredOn(group -> group.members().stream()
+                                .anyMatch(member -> member.id().equals(node)))
+                        .as("the groups of " + node)
+                        .hasSize(30));
     }
 
     private void loseZone(RaftClient client) throws InterruptedException {
@@ -141,9 +143,10 @@ class GrowAndShrinkTest {
             cluster.process(node).terminate();
         }
 
-        assertThat(created(client)).hasSameSizeAs(GROUPS).allSatisfy(group -> assertThat(group.members())
-                .extracting(Groups.Node::id)
-                .containsExactly("A", "B", "C"));
+        assertThat(created(client))
+                .hasSameSizeAs(GROUPS)
+                .allSatisfy(group ->
+                        assertThat(group.members()).extracting(Groups.Node::id).containsExactly("A", "B", "C"));
     }
 
     private static List<Groups.Group> created(RaftClient client) {

@@ -80,12 +80,14 @@ class GuideTest {
     void the_failures_read_as_the_guide_shows() {
         List<String> shown = guide.blocks("text");
 
-        SimulationException alone =
-                catchThrowableOfType(SimulationException.class, () -> StateMachineContract.of(machine("GreedyBank"))
+        SimulationException alone = catchThrowableOfType(
+                SimulationException.class,
+                () -> StateMachineContract.of(machine("GreedyBank"))
                         .commands(this::transfer)
                         .check());
-        SimulationException inACluster =
-                catchThrowableOfType(SimulationException.class, () -> ClusterSimulation.of(machine("GreedyBank"))
+        SimulationException inACluster = catchThrowableOfType(
+                SimulationException.class,
+                () -> ClusterSimulation.of(machine("GreedyBank"))
                         .commands(this::transfer)
                         .run());
 

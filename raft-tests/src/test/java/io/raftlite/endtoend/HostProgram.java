@@ -29,6 +29,7 @@ final class HostProgram {
     private HostProgram() {}
 
     /** Takes the scheme, and the directory of the certificates. */
+    @SuppressWarnings("JUnitMethodInvoked")
     public static void main(String[] arguments) throws Exception {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             failure.printStackTrace();
@@ -96,7 +97,8 @@ final class HostProgram {
     }
 
     private static boolean isRunning(String method) {
-        return Thread.getAllStackTraces().values().stream().flatMap(Stream::of).anyMatch(frame -> frame.toString()
-                .contains(method));
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .anyMatch(frame -> frame.toString().contains(method));
     }
 }

@@ -1,7 +1,6 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs node and client with the modules that the manual names for jlink; {@code --limit-modules} hides the others. */
 @Tag("packaging")
 class JlinkTest {
-    private static final String EC = "jdk.crypto.ec";
 
     private final int port = FreePorts.next();
     private final String node = "--id A --port " + port + " --data A --advertise https://localhost:" + port
@@ -55,23 +53,6 @@ class JlinkTest {
             OtherClientsTest.run(directory, command(modules(), Jars.clientJar(), client));
 
             assertThat(running.text()).doesNotContain("NoClassDefFoundError", "ClassNotFoundException");
-        }
-    }
-
-    @Test
-    void without_elliptic_curves_the_error_names_the_module() throws Exception {
-        assumeTrue(Runtime.version().feature() < 22, "java.base has the elliptic curves");
-        String modules = modules().replace("," + EC, "");
-
-        for (List<String> command : List.of(
-                command(modules, Jars.nodeJar(), node),
-                command(modules, Jars.nodeJar(), "certs --out other client"),
-                command(modules, Jars.nodeJar(), "certs --out certs another"),
-                command(modules, Jars.clientJar(), client))) {
-            try (RunningProcess process = RunningProcess.start(directory, command)) {
-                assertThat(process.awaitExit(RunningProcess.LIMIT)).isNotZero();
-                assertThat(process.text()).as("%s", command).contains("module " + EC);
-            }
         }
     }
 }

@@ -38,8 +38,9 @@ class LostQuorumTest {
             assertThat(dryRun.exitCode()).as(dryRun.text()).isZero();
             assertThat(dryRun.text())
                     .contains("last entry", "are lost", "never start them again", "Nothing was changed");
-            cluster.names().stream().filter(name -> !name.equals(survivor)).forEach(name -> assertThat(dryRun.text())
-                    .contains(cluster.url(name)));
+            cluster.names().stream()
+                    .filter(name -> !name.equals(survivor))
+                    .forEach(name -> assertThat(dryRun.text()).contains(cluster.url(name)));
             Map<String, byte[]> after = contents(cluster.data(survivor));
             assertThat(after.keySet()).isEqualTo(before.keySet());
             before.forEach((file, bytes) -> assertThat(after.get(file)).as(file).isEqualTo(bytes));
@@ -54,8 +55,9 @@ class LostQuorumTest {
             forgetOthers(cluster, survivor);
             for (String name : List.of("D", "E")) {
                 cluster.join(name, survivor);
-                cluster.await(name + " to vote", () -> "voter"
-                        .equals(cluster.members(survivor).get(cluster.url(name))));
+                cluster.await(
+                        name + " to vote",
+                        () -> "voter".equals(cluster.members(survivor).get(cluster.url(name))));
                 cluster.awaitSettled();
             }
             cluster.process(survivor).kill();

@@ -136,10 +136,12 @@ class MixedGroupsTest {
     }
 
     private void awaitDataOnlyAt(String group, String... names) {
-        cluster.await("the data of " + group + " to be only at " + List.of(names), () -> cluster.names().stream()
-                .filter(name -> Files.exists(cluster.data(name).resolve("groups/" + group)))
-                .toList()
-                .equals(List.of(names)));
+        cluster.await(
+                "the data of " + group + " to be only at " + List.of(names),
+                () -> cluster.names().stream()
+                        .filter(name -> Files.exists(cluster.data(name).resolve("groups/" + group)))
+                        .toList()
+                        .equals(List.of(names)));
     }
 
     /** The command line client of one release, with the address of one node. */

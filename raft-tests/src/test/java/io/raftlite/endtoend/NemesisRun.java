@@ -116,8 +116,9 @@ final class NemesisRun {
     /** Asserts that all nodes follow one leader, have applied what it has committed, and have the same values. */
     private static void requireConverged(RealCluster cluster, RecordedLoad load) throws InterruptedException {
         String leader = cluster.awaitLeader();
-        cluster.await("all nodes to keep up", () -> cluster.names().stream()
-                .allMatch(name -> applied(cluster, name) >= committed(cluster, leader)));
+        cluster.await(
+                "all nodes to keep up",
+                () -> cluster.names().stream().allMatch(name -> applied(cluster, name) >= committed(cluster, leader)));
         for (String key : load.keys()) {
             List<Result> results = cluster.names().stream()
                     .map(name -> readAt(cluster, load, name, key))

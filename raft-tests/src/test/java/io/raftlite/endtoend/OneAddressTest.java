@@ -151,8 +151,9 @@ class OneAddressTest {
             cluster.options(("--groups --election-timeout 2s" + (hasTls ? tls : "")).split(" ", -1));
             cluster.start(name);
         }
-        cluster.await("the ports to open", () -> cluster.names().stream()
-                .allMatch(name -> BalancerOfManual.isOpen(cluster.port(name))));
+        cluster.await(
+                "the ports to open",
+                () -> cluster.names().stream().allMatch(name -> BalancerOfManual.isOpen(cluster.port(name))));
     }
 
     private void startBalancer(String program, RealCluster cluster, boolean hasTls) throws Exception {

@@ -92,6 +92,6 @@ final class PlainClient implements RecordedClient {
 
     @Override
     public void close() {
-        // The JDK's client cannot be closed before JDK 21.
+        http.shutdownNow();
     }
 }

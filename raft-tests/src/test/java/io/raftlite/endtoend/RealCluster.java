@@ -544,9 +544,11 @@ public final class RealCluster implements AutoCloseable {
 
     /** Waits until {@code name} has applied at least {@code index}. */
     void awaitApplied(String name, long index) throws InterruptedException {
-        await(name + " to apply index " + index, () -> status(name)
-                .map(status -> status.get("appliedIndex").getAsLong() >= index)
-                .orElse(false));
+        await(
+                name + " to apply index " + index,
+                () -> status(name)
+                        .map(status -> status.get("appliedIndex").getAsLong() >= index)
+                        .orElse(false));
     }
 
     void await(String what, BooleanSupplier condition) {

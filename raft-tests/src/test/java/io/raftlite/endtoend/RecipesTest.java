@@ -73,8 +73,9 @@ class RecipesTest {
 
             assertThat(lock.isHeld()).isTrue();
             assertThat(Lock.tryAcquire(other, "jobs/nightly")).isEmpty();
-            assertThat(Lock.holder(other, "jobs/nightly")).hasValueSatisfying(text -> assertThat(text)
-                    .startsWith(ProcessHandle.current().pid() + "@"));
+            assertThat(Lock.holder(other, "jobs/nightly"))
+                    .hasValueSatisfying(text ->
+                            assertThat(text).startsWith(ProcessHandle.current().pid() + "@"));
             assertThat(Lock.tryAcquire(other, "jobs")).isPresent();
         }
 

@@ -226,9 +226,10 @@ class RecoverTest {
         restart("A,C");
 
         ClusterAdmin admin = admin();
-        await().atMost(WAIT).untilAsserted(() -> assertThat(admin.examine().findings())
-                .anyMatch(finding -> finding.isProblem()
-                        && finding.toString().contains("raft-client --group orders members remove A")));
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(admin.examine().findings())
+                        .anyMatch(finding -> finding.isProblem()
+                                && finding.toString().contains("raft-client --group orders members remove A")));
         awaitVoters("A", "orders", "A,C");
         client("orders").admin().remove("A");
         assertThat(admin.moveGroup("orders", "A", "C", WAIT)).isTrue();
@@ -626,8 +627,9 @@ class RecoverTest {
         if (groups) {
             create(group, ids);
         }
-        await().atMost(WAIT).until(() -> member("A", group).status().configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        await().atMost(WAIT)
+                .until(() -> member("A", group).status().configuration().members().stream()
+                        .allMatch(member -> member.incarnation() != 0));
         write(group, "old");
         for (String id : addresses.keySet()) {
             catchUp(id, group);
@@ -957,8 +959,9 @@ class RecoverTest {
         hasGroups = true;
         flags = builder -> builder.bootstrap(Bootstrap.ALL);
         found("A,B,C");
-        List.of("A", "B", "C").forEach(id -> assertThatCode(() -> hosts.get(id).store("orders"))
-                .doesNotThrowAnyException());
+        List.of("A", "B", "C")
+                .forEach(id ->
+                        assertThatCode(() -> hosts.get(id).store("orders")).doesNotThrowAnyException());
         catchUp("B", "orders");
         await().atMost(WAIT)
                 .until(() -> new NodeInternals(hosts.get("A"))
@@ -980,8 +983,9 @@ class RecoverTest {
     @Tag("operations")
     void an_old_member_without_a_leader_does_not_halt_a_sole_founder_that_has_received_a_restore() throws Exception {
         found("A,B,C");
-        await().atMost(WAIT).until(() -> plain.get("B").status().configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        await().atMost(WAIT)
+                .until(() -> plain.get("B").status().configuration().members().stream()
+                        .allMatch(member -> member.incarnation() != 0));
         stop("A,B,C");
         plain.put(
                 "A",
@@ -992,8 +996,9 @@ class RecoverTest {
         plain.get("A").restore(BACKUP);
 
         start("B");
-        await().atMost(WAIT).until(() -> plain.get("B").served().report().peers().stream()
-                .anyMatch(peer -> !peer.refusalCode().isEmpty()));
+        await().atMost(WAIT)
+                .until(() -> plain.get("B").served().report().peers().stream()
+                        .anyMatch(peer -> !peer.refusalCode().isEmpty()));
 
         catchUp("A", "");
     }
@@ -1084,8 +1089,9 @@ class RecoverTest {
         flags = builder -> builder.restore(BACKUP);
         found("A,B,C");
         write("", "kept");
-        await().atMost(WAIT).until(() -> plain.get("C").status().configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        await().atMost(WAIT)
+                .until(() -> plain.get("C").status().configuration().members().stream()
+                        .allMatch(member -> member.incarnation() != 0));
         // C never calls the others, so only its refusals can tell them.
         flags = builder -> builder.priority(0);
         restart("C");
@@ -1113,8 +1119,9 @@ class RecoverTest {
             wipe(id);
             start(id);
             if (!id.equals("C")) {
-                await().atMost(WAIT).until(() -> plain.get(id).served().report().peers().stream()
-                        .anyMatch(peer -> !peer.refusalCode().isEmpty()));
+                await().atMost(WAIT)
+                        .until(() -> plain.get(id).served().report().peers().stream()
+                                .anyMatch(peer -> !peer.refusalCode().isEmpty()));
             }
         }
 
@@ -1138,8 +1145,9 @@ class RecoverTest {
 
         start("B");
 
-        await().atMost(WAIT).until(() -> plain.get("B").served().report().peers().stream()
-                .anyMatch(peer -> peer.refusalCode().equals("foreign-cluster")));
+        await().atMost(WAIT)
+                .until(() -> plain.get("B").served().report().peers().stream()
+                        .anyMatch(peer -> peer.refusalCode().equals("foreign-cluster")));
         catchUp("A", "");
     }
 
@@ -1172,9 +1180,10 @@ class RecoverTest {
         wipe("B");
         start("A,B");
 
-        await().atMost(WAIT).untilAsserted(() -> assertThat(admin().examine().findings())
-                .anyMatch(finding -> finding.what().contains("has lost its data"))
-                .noneMatch(finding -> finding.adviceForShell().contains("members replace")));
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(admin().examine().findings())
+                        .anyMatch(finding -> finding.what().contains("has lost its data"))
+                        .noneMatch(finding -> finding.adviceForShell().contains("members replace")));
         assertThat(recover("A", "B").restart()).containsExactly("A", "B", "C");
         restart("A,B,C");
 
@@ -1304,8 +1313,9 @@ class RecoverTest {
         create("gone", "C,D,E");
         await().atMost(WAIT)
                 .untilAsserted(() -> assertThat(admin().examine().findings()).isEmpty());
-        await().atMost(WAIT).until(() -> Stream.of("C", "D", "E")
-                .noneMatch(id -> Files.exists(directory.resolve(id + "/recovery"))));
+        await().atMost(WAIT)
+                .until(() ->
+                        Stream.of("C", "D", "E").noneMatch(id -> Files.exists(directory.resolve(id + "/recovery"))));
 
         catchUp("E", "recovered");
         stop("C,D");

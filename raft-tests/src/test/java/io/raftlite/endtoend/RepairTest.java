@@ -56,17 +56,19 @@ class RepairTest {
             throws Exception {
         start(groups);
         for (RaftClient store : stores) {
-            loads.add(RestartLoad.of("counter", Duration.ofMillis(50), command -> store.submit(command)
-                    .join()
-                    .result()));
+            loads.add(RestartLoad.of(
+                    "counter",
+                    Duration.ofMillis(50),
+                    command -> store.submit(command).join().result()));
         }
 
         for (Harm harm : Harm.values()) {
             for (boolean isLeader : List.of(true, false)) {
                 String name = strike(harm, isLeader);
 
-                cluster.await("advice for " + harm, () -> doctor().contains(
-                                "raft-client members repair " + cluster.url(name)));
+                cluster.await(
+                        "advice for " + harm,
+                        () -> doctor().contains("raft-client members repair " + cluster.url(name)));
                 ClientRun repair = cluster.client("members", "repair", name, "--yes");
 
                 assertThat(repair.lines())
@@ -99,9 +101,11 @@ class RepairTest {
         cluster.process("C").kill();
         cluster.wipe("C");
         cluster.start("C");
-        cluster.await("the refusal", () -> cluster.status("C")
-                .filter(status -> status.toString().contains("\"code\":\"refused\""))
-                .isPresent());
+        cluster.await(
+                "the refusal",
+                () -> cluster.status("C")
+                        .filter(status -> status.toString().contains("\"code\":\"refused\""))
+                        .isPresent());
 
         ClientRun withoutQuorum = cluster.client("members", "repair", "C", "--yes");
 

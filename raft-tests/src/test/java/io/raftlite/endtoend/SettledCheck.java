@@ -96,9 +96,10 @@ final class SettledCheck {
                     response.details()
                             .filter(GroupsResponse.NodeDetails::standby)
                             .isPresent());
-            response.groups().stream().filter(group -> !group.orphan()).forEach(group -> hosts.computeIfAbsent(
-                            group.name(), first -> new ArrayList<>())
-                    .add(node));
+            response.groups().stream()
+                    .filter(group -> !group.orphan())
+                    .forEach(group -> hosts.computeIfAbsent(group.name(), first -> new ArrayList<>())
+                            .add(node));
             if (response.catalogIndex().isPresent()) {
                 withCatalog.add(node);
             }

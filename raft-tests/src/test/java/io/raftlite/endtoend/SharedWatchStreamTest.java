@@ -35,7 +35,7 @@ class SharedWatchStreamTest {
 
             // The first read of this watch blocks, until its inbox has overflowed.
             client.set("slow/0", "1").join();
-            var unused = CompletableFuture.runAsync(
+            var _ = CompletableFuture.runAsync(
                     () -> client.watchPrefix("slow/", 0, change -> {
                         seen.add(change.key());
                         unblocked.join();
@@ -45,8 +45,9 @@ class SharedWatchStreamTest {
             IntStream.rangeClosed(1, 4)
                     .forEach(i -> client.set("slow/" + i, "x".repeat(600_000)).join());
             assertThatThrownBy(() -> client.watch("k0", Long.MAX_VALUE, change -> {}))
-                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
-                            .isEqualTo("history-gone"));
+                    .isInstanceOfSatisfying(
+                            RaftClientException.Refused.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo("history-gone"));
             watches.get(1).close();
             client.set("k1", "1").join();
             client.set("k0", "1").join();

@@ -88,9 +88,11 @@ class SitesTest {
         try (RaftClient client = connect("A")) {
             cluster.awaitSettled();
             assertThat(client.group("late").get("key").join()).contains("again");
-            assertThat(client.admin().listGroups().all()).hasSize(4).allSatisfy(group -> assertThat(group.members())
-                    .extracting(Groups.Node::id)
-                    .isEqualTo(REGION));
+            assertThat(client.admin().listGroups().all())
+                    .hasSize(4)
+                    .allSatisfy(group -> assertThat(group.members())
+                            .extracting(Groups.Node::id)
+                            .isEqualTo(REGION));
         }
     }
 
@@ -113,9 +115,11 @@ class SitesTest {
         cluster.process("A").kill();
         start("B");
 
-        cluster.await("B to lead", () -> cluster.status("B")
-                .filter(status -> status.get("role").getAsString().equals("leader"))
-                .isPresent());
+        cluster.await(
+                "B to lead",
+                () -> cluster.status("B")
+                        .filter(status -> status.get("role").getAsString().equals("leader"))
+                        .isPresent());
         try (RaftClient client = connect("B")) {
             assertThat(client.get("key").join()).contains("missed by B");
             client.set("key", "written at B").join();

@@ -157,7 +157,7 @@ final class SmallDisksScenario {
         }
 
         await("a database halts", () -> {
-            var unused = group("A").submit(row(ROW_BYTES));
+            var _ = group("A").submit(row(ROW_BYTES));
             for (String name : NODES) {
                 // The node gives back the files that its log no longer needs.
                 disks.get(name).fill();
@@ -176,9 +176,12 @@ final class SmallDisksScenario {
             disks.get(name).empty();
             resize(name, 600 * MIB);
         }
-        await("all resume", () -> nodes.all().stream()
-                .allMatch(node ->
-                        node.find(GROUP).filter(own -> !own.isStopping()).isPresent()));
+        await(
+                "all resume",
+                () -> nodes.all().stream()
+                        .allMatch(node -> node.find(GROUP)
+                                .filter(own -> !own.isStopping())
+                                .isPresent()));
         write(1);
         await("all have the same rows, and the last one", () -> {
             List<Long> own = rows("A");
@@ -255,10 +258,12 @@ final class SmallDisksScenario {
     /** Writes a new row. An election after a restart may take longer than one call waits. */
     private void write(int bytes) {
         ByteBuffer row = row(bytes);
-        await("a write", () -> group("A")
-                .submit(row)
-                .handle((applied, failure) -> failure == null)
-                .join());
+        await(
+                "a write",
+                () -> group("A")
+                        .submit(row)
+                        .handle((applied, failure) -> failure == null)
+                        .join());
     }
 
     private void assertNobodyHasHalted() {

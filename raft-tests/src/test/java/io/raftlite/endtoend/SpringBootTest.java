@@ -127,8 +127,9 @@ class SpringBootTest {
             assertThat(send(port, "/count", "amount=5")).isEqualTo("5");
             assertThat(send(port, "/count")).isEqualTo("5");
             assertThat(send(port, "/actuator/health")).contains("UP");
-            Awaitility.await().atMost(RunningProcess.LIMIT).until(() -> send(port, "/actuator/health/readiness")
-                    .contains("UP"));
+            Awaitility.await()
+                    .atMost(RunningProcess.LIMIT)
+                    .until(() -> send(port, "/actuator/health/readiness").contains("UP"));
             assertThat(send(port, "/actuator/prometheus")).contains("raft_term{cluster=\"counters\",node=\"A\"}");
             service.signal("TERM");
             service.awaitLine("the end of the member", line -> line.contains("A [STATE] stops"));
@@ -165,7 +166,7 @@ class SpringBootTest {
             service.awaitLine("its start", line -> line.contains("Started CounterService"));
 
             // The exit may close the connection before the response, so that does not count.
-            var unused = catchThrowable(() -> send(port, "/count", "amount=0"));
+            var _ = catchThrowable(() -> send(port, "/count", "amount=0"));
 
             assertThat(service.awaitExit(RunningProcess.LIMIT)).isOne();
         }

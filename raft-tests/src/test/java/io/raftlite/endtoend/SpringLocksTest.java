@@ -120,8 +120,10 @@ class SpringLocksTest {
 
         closing.close();
 
-        await().atMost(MINUTE).pollInSameThread().untilAsserted(() -> assertThatThrownBy(lock::tryLock)
-                .isInstanceOf(ConcurrentModificationException.class));
+        await().atMost(MINUTE)
+                .pollInSameThread()
+                .untilAsserted(
+                        () -> assertThatThrownBy(lock::tryLock).isInstanceOf(ConcurrentModificationException.class));
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
     }
 

@@ -73,8 +73,9 @@ class TcpExampleTest {
     }
 
     private void put(String id, String name, String text) {
-        await().pollDelay(Duration.ZERO).atMost(RunningProcess.LIMIT).until(() -> ask(id, "put " + name + " " + text)
-                .matches("\\d+"));
+        await().pollDelay(Duration.ZERO)
+                .atMost(RunningProcess.LIMIT)
+                .until(() -> ask(id, "put " + name + " " + text).matches("\\d+"));
     }
 
     private void awaitResponse(String id, String command, String response) {

@@ -84,9 +84,11 @@ class UndoDeleteTest {
         }
 
         assertThat(type("raft-client --group orders get 1")).isEqualTo("a lamp");
-        cluster.await("the catalog to list the group", () -> client.admin().listGroups().all().stream()
-                .map(Groups.Group::kind)
-                .anyMatch("store"::equals));
+        cluster.await(
+                "the catalog to list the group",
+                () -> client.admin().listGroups().all().stream()
+                        .map(Groups.Group::kind)
+                        .anyMatch("store"::equals));
         type("raft-client doctor");
     }
 

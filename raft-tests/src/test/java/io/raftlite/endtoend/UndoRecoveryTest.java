@@ -111,10 +111,11 @@ class UndoRecoveryTest {
     }
 
     private void awaitStatus(String node, String group, String words) {
-        cluster.await(words + " at " + node + " in " + group, () -> cluster.get(
-                        node, "/groups/" + group + "/api/v1/status", RunningProcess.LIMIT)
-                .filter(response -> response.body().contains(words))
-                .isPresent());
+        cluster.await(
+                words + " at " + node + " in " + group,
+                () -> cluster.get(node, "/groups/" + group + "/api/v1/status", RunningProcess.LIMIT)
+                        .filter(response -> response.body().contains(words))
+                        .isPresent());
     }
 
     private String awaitDoctor(Predicate<String> condition) {

@@ -9,6 +9,7 @@ import io.raftlite.endtoend.BankNode.Sum;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,7 +131,9 @@ class WineTest {
         output(launch("raft-node", "data verify data\\~con"));
         node(flags);
         output(launch("raft-client", "--timeout=80s get x >x.txt"));
-        assertThat(directory.resolve("x.txt")).usingCharset("UTF-8").hasContent(value);
+        assertThat(directory.resolve("x.txt"))
+                .usingCharset(StandardCharsets.UTF_8)
+                .hasContent(value);
         assertThat(launch("raft-client", "get nothing").awaitExit(RunningProcess.LIMIT))
                 .isEqualTo(1);
     }

@@ -40,9 +40,12 @@ final class WipedMajority {
             assertThat(cluster.submit("A", "SET new=" + i).statusCode()).isEqualTo(200);
         }
         cluster.awaitSettled();
-        String add =
-                "{\"change\":\"add\",\"id\":\"http://127.0.0.1:%1$d\",\"url\":\"http://127.0.0.1:%1$d\",\"voter\":false}";
-        assertThat(cluster.post("A", "/api/v1/members", add.formatted(FreePorts.next()))
+
+        assertThat(cluster.post(
+                                "A",
+                                "/api/v1/members",
+                                "{\"change\":\"add\",\"id\":\"http://127.0.0.1:%1$d\",\"url\":\"http://127.0.0.1:%1$d\",\"voter\":false}"
+                                        .formatted(FreePorts.next()))
                         .statusCode())
                 .isEqualTo(200);
         // The leader has opened no stream to C yet, so the first one has the new index.

@@ -214,12 +214,11 @@ public final class SimulatedLinks {
 
             @Override
             public void ended(End end) {
-                Failure own =
-                        switch (end) {
-                            case REFUSED -> new Failure(Failure.Kind.UNREACHABLE, "connection refused", null);
-                            case TIMEOUT -> new Failure(Failure.Kind.TIMEOUT, "timeout", null);
-                            case CLOSED -> Failure.CLOSED;
-                        };
+                Failure own = switch (end) {
+                    case REFUSED -> new Failure(Failure.Kind.UNREACHABLE, "connection refused", null);
+                    case TIMEOUT -> new Failure(Failure.Kind.TIMEOUT, "timeout", null);
+                    case CLOSED -> Failure.CLOSED;
+                };
                 listener.ended(reason == null ? own : reason);
             }
         }

@@ -125,7 +125,7 @@ final class ClientCalls implements AutoCloseable {
         try (RaftClient client = nodes.builder().attemptTimeout(TTL).build();
                 RaftClient own = nodes.storeOf(client)) {
             client.closeAtExit();
-            var unused = own.watch("other", change -> {});
+            var _ = own.watch("other", change -> {});
             own.increment("n", 1).join();
             own.lease(TTL).opened().join().close();
         }

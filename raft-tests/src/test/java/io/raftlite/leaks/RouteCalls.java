@@ -108,8 +108,10 @@ final class RouteCalls implements AutoCloseable {
                 "a long poll",
                 () -> expect(200, http, request(store, "GET /api/v1/watch?wait=10ms&key=" + unique(), "")));
         calls.put("an unknown path", () -> expect(404, http, request(store, "GET /" + unique(), "")));
-        calls.put("an unknown group", () -> assertThat(send(port, "GET /groups/" + unique() + "/api/v1/kv", ""))
-                .isIn(404, 503));
+        calls.put(
+                "an unknown group",
+                () -> assertThat(send(port, "GET /groups/" + unique() + "/api/v1/kv", ""))
+                        .isIn(404, 503));
         calls.put(
                 "an unknown token",
                 () -> expect(

@@ -80,10 +80,10 @@ final class ClientMutants {
                 fault(
                                 "a renewal is acknowledged before it is committed",
                                 "node/store/RenewalCollector.java",
-                                "var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
+                                "var _ = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
                                 "batch.result.complete(new Applied(new io.raftlite.node.kv.Reply("
                                         + "io.raftlite.node.kv.Reply.Outcome.OK, \"\", 0).encode(), 0, 0));"
-                                        + " var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
+                                        + " var _ = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
                                 HELD)
                         .in("28"),
                 fault(
@@ -185,8 +185,8 @@ final class ClientMutants {
                 fault(
                                 "a wait for a permit leaves its watch open if that begins late",
                                 "client/recipes/Permit.java",
-                                "var unused = watch.thenAccept(Watch::close);",
-                                "if (watch.isDone()) { var unused = watch.thenAccept(Watch::close); }",
+                                "var _ = watch.thenAccept(Watch::close);",
+                                "if (watch.isDone()) { var _ = watch.thenAccept(Watch::close); }",
                                 QUIET)
                         .in("2"),
                 fault(

@@ -33,7 +33,7 @@ final class FollowerReadScenario {
         if (!learner.isRunning()) {
             learner.start();
         }
-        var unused = cluster.await(
+        var _ = cluster.await(
                 old.change(ConfigurationChange.of(new ConfigurationChange.Add(learner.id(), "D", false))));
         return read(cluster, old, learner);
     }

@@ -29,8 +29,10 @@ final class JumpScenario {
         cluster.network()
                 .drop(message -> message instanceof Message.AppendRequest append && append.lastIndex() >= TARGET);
         old.jump(TARGET);
-        cluster.awaitUntil("all have the announcement", () -> cluster.servers().stream()
-                .allMatch(server -> server.status().lastIndex() == announcement));
+        cluster.awaitUntil(
+                "all have the announcement",
+                () -> cluster.servers().stream()
+                        .allMatch(server -> server.status().lastIndex() == announcement));
         old.crash();
 
         SimServer leader = cluster.awaitLeader();
@@ -53,7 +55,7 @@ final class JumpScenario {
         cluster.awaitLeader().jump(5_000_000);
         for (int round = 0; round < 100; round++) {
             for (SimServer server : cluster.servers()) {
-                var unused = server.read(ByteBuffer.allocate(1), Consistency.STALE);
+                var _ = server.read(ByteBuffer.allocate(1), Consistency.STALE);
             }
             cluster.run(Duration.ofMillis(2));
         }

@@ -86,7 +86,7 @@ final class LeaseScenario {
         SimServer target = cluster.server(cluster.othersThan(old.id()).get(0).value());
         // Responses of the old term must arrive: an idle leader replicates a no-op before it sends TimeoutNow.
         cluster.network().drop(message -> message.envelope().to().equals(old.id()) && message.term() > term);
-        var unused = old.transfer(target.id());
+        var _ = old.transfer(target.id());
         cluster.awaitUntil("both lead", () -> old.isLeader() && target.isLeader());
     }
 
@@ -95,14 +95,14 @@ final class LeaseScenario {
                 .filter(server -> server != old && server.isLeader())
                 .findFirst()
                 .ifPresent(leader -> {
-                    var unused = leader.submit(bytes("x"))
+                    var _ = leader.submit(bytes("x"))
                             .thenAccept(applied -> acknowledgedIndex = Math.max(acknowledgedIndex, applied.index()));
                 });
     }
 
     private void read(SimServer old) {
         long known = acknowledgedIndex;
-        var unused = old.read(bytes("x"), Consistency.LEASE).thenAccept(applied -> {
+        var _ = old.read(bytes("x"), Consistency.LEASE).thenAccept(applied -> {
             if (applied.index() < known) {
                 violation = "a read by lease sees all that was acknowledged before it: it saw index " + applied.index()
                         + ", not " + known;

@@ -25,22 +25,22 @@ final class LogTimeScenario {
         old.clock().drift(200_000);
         cluster.run(Duration.ofSeconds(30));
         cluster.network().partition(List.of(old.id(), late.id()), others.subList(1, 4));
-        var unusedEntry = old.submit(ByteBuffer.allocate(1));
+        var _ = old.submit(ByteBuffer.allocate(1));
         cluster.awaitUntil(
                 "another leads",
                 () -> cluster.leader().filter(one -> one != old).isPresent());
         SimServer leader = cluster.awaitLeader();
         for (int i = 0; i < 50; i++) {
-            var unused = cluster.await(leader.submit(ByteBuffer.allocate(20)));
+            var _ = cluster.await(leader.submit(ByteBuffer.allocate(20)));
         }
-        var unusedSnapshot = cluster.await(leader.takeSnapshot());
+        var _ = cluster.await(leader.takeSnapshot());
 
         cluster.network().heal();
         cluster.network().partition(List.of(old.id()), others);
         cluster.awaitUntil(
                 "the snapshot has arrived",
                 () -> late.status().lastIndex() == leader.status().lastIndex());
-        var unusedTransfer = cluster.await(leader.transfer(late.id()));
+        var _ = cluster.await(leader.transfer(late.id()));
         cluster.awaitUntil("it leads", late::isLeader);
         cluster.awaitCalm();
     }

@@ -142,35 +142,29 @@ class MutantsTest {
         long start = System.nanoTime();
         Map<String, byte[]> mutated = compiler.compile(mutant);
         BiFunction<String, Long, String> search = search(new MutantLoader(mutated));
-        List<Supplier<Optional<Detection>>> ways =
-                switch (mutant.finder()) {
-                    case EXPLORATION ->
-                        List.of(() -> explore(mutant, search, start), () -> simulate(mutant, search, start));
-                    case SIMULATION ->
-                        List.of(() -> simulate(mutant, search, start), () -> explore(mutant, search, start));
-                    case DATABASE -> List.of(() -> simulate(mutant, search, start));
-                    case STORE ->
-                        List.of(() -> runSeeds(
-                                mutant, "store", seed -> search.apply(ViolationSearch.STORE_SEED, seed), start));
-                    case LIFECYCLE ->
-                        List.of(() -> runPlans(
-                                mutant,
-                                LifecycleRun::runner,
-                                mutated,
-                                LongStream.rangeClosed(1, 2 * SEEDS).mapToObj(Long::toString),
-                                start));
-                    case CLIENT ->
-                        List.of(() -> runPlans(
-                                mutant, ClientRun::runner, mutated, ClientPlan.ofSeeds(1, SEEDS).stream(), start));
-                    case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
-                    case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
-                    case STORAGE_CONTRACT -> List.of(() -> checkStorage(mutant, search, start));
-                    case ENGINE ->
-                        List.of(() -> runSeeds(mutant, "engine", new EngineSeedRunner(mutated)::violation, start));
-                    case DISK_RACES ->
-                        List.of(() ->
-                                runSeeds(mutant, "disk races", new DiskRaceSeedRunner(mutated)::violation, start));
-                };
+        List<Supplier<Optional<Detection>>> ways = switch (mutant.finder()) {
+            case EXPLORATION -> List.of(() -> explore(mutant, search, start), () -> simulate(mutant, search, start));
+            case SIMULATION -> List.of(() -> simulate(mutant, search, start), () -> explore(mutant, search, start));
+            case DATABASE -> List.of(() -> simulate(mutant, search, start));
+            case STORE ->
+                List.of(() -> runSeeds(mutant, "store", seed -> search.apply(ViolationSearch.STORE_SEED, seed), start));
+            case LIFECYCLE ->
+                List.of(() -> runPlans(
+                        mutant,
+                        LifecycleRun::runner,
+                        mutated,
+                        LongStream.rangeClosed(1, 2 * SEEDS).mapToObj(Long::toString),
+                        start));
+            case CLIENT ->
+                List.of(() ->
+                        runPlans(mutant, ClientRun::runner, mutated, ClientPlan.ofSeeds(1, SEEDS).stream(), start));
+            case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
+            case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
+            case STORAGE_CONTRACT -> List.of(() -> checkStorage(mutant, search, start));
+            case ENGINE -> List.of(() -> runSeeds(mutant, "engine", new EngineSeedRunner(mutated)::violation, start));
+            case DISK_RACES ->
+                List.of(() -> runSeeds(mutant, "disk races", new DiskRaceSeedRunner(mutated)::violation, start));
+        };
         return ways.stream()
                 .flatMap(way -> way.get().stream())
                 .findFirst()

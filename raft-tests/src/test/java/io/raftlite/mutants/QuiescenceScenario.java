@@ -43,7 +43,7 @@ final class QuiescenceScenario {
         SimServer disturbed =
                 cluster.server(cluster.othersThan(leader.id()).get(0).value());
         SimServer other = cluster.server(cluster.othersThan(leader.id()).get(1).value());
-        var unused = leader.submit(Registers.add("n", 0));
+        var _ = leader.submit(Registers.add("n", 0));
         cluster.run(Duration.ofMillis(300));
         disturbed.disconnected(other.id());
         cluster.awaitUntil("the leader sleeps", () -> leader.status().asleep());
@@ -56,7 +56,9 @@ final class QuiescenceScenario {
     }
 
     private void awaitSleep() {
-        cluster.awaitUntil("all sleep", () -> cluster.servers().stream()
-                .allMatch(server -> server.status().asleep()));
+        cluster.awaitUntil(
+                "all sleep",
+                () -> cluster.servers().stream()
+                        .allMatch(server -> server.status().asleep()));
     }
 }

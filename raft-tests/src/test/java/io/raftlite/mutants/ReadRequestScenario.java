@@ -72,12 +72,12 @@ final class ReadRequestScenario {
     private boolean respondsAtOnce(long term, long incarnation) {
         sent.clear();
         leader.receive(new Message.ReadIndexRequest(new Envelope(CLUSTER, B, A, incarnation, incarnation, 1), term));
-        var unused = leader.ready();
+        var _ = leader.ready();
         return sent.stream().anyMatch(Message.ReadIndexResponse.class::isInstance);
     }
 
     private Envelope responseTo(NodeId peer, Class<? extends Message> kind) {
-        var unused = leader.ready();
+        var _ = leader.ready();
         Envelope request = sent.stream()
                 .filter(kind::isInstance)
                 .map(Message::envelope)

@@ -28,15 +28,15 @@ final class ReceivedDatabaseScenario {
             cluster.awaitCalm();
             cluster.network().partition(List.of(late.id()), cluster.othersThan(late.id()));
             for (int i = 0; i < 50; i++) {
-                var unused = cluster.await(leader.submit(ByteBuffer.allocate(20)));
+                var _ = cluster.await(leader.submit(ByteBuffer.allocate(20)));
             }
-            var unusedSnapshot = cluster.await(leader.takeSnapshot());
+            var _ = cluster.await(leader.takeSnapshot());
             cluster.network().heal();
 
             cluster.awaitUntil("the follower downloads the snapshot", late::isPulling);
             // The download is quick, so by then it only waits for its fsync.
             cluster.run(FSYNC.multipliedBy(3).dividedBy(4));
-            var unusedOwnSnapshot = late.takeSnapshot();
+            var _ = late.takeSnapshot();
             cluster.awaitCalm();
         } finally {
             cluster.close();

@@ -24,12 +24,13 @@ final class RejoinScenario {
         SimServer leader = cluster.server("A");
         leader.campaign();
         cluster.awaitUntil("A leads", leader::isLeader);
-        cluster.awaitUntil("all members are bound to their disks", () -> cluster.configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        cluster.awaitUntil(
+                "all members are bound to their disks",
+                () -> cluster.configuration().members().stream().allMatch(member -> member.incarnation() != 0));
         cluster.network()
                 .copy(message -> message instanceof Message.AppendResponse
                         && message.envelope().from().equals(C));
-        var unused = cluster.await(leader.submit(ByteBuffer.allocate(1)));
+        var _ = cluster.await(leader.submit(ByteBuffer.allocate(1)));
         cluster.run(Duration.ofMillis(100));
         change(cluster, leader, new ConfigurationChange.Remove(C));
         cluster.awaitUntil("C is gone", () -> !leader.status().configuration().contains(C));
@@ -51,6 +52,6 @@ final class RejoinScenario {
     }
 
     private static void change(Simulation cluster, SimServer leader, ConfigurationChange.Step step) {
-        var unused = cluster.await(leader.change(ConfigurationChange.of(step)));
+        var _ = cluster.await(leader.change(ConfigurationChange.of(step)));
     }
 }

@@ -63,7 +63,7 @@ final class TimerScenario {
         next.storage().faults(Faults.NONE.withFlush(ofMillis(600), ofMillis(600)));
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            var unused = leader.transfer(next.id());
+            var _ = leader.transfer(next.id());
             cluster.run(ofSeconds(2));
         }
 
@@ -87,7 +87,7 @@ final class TimerScenario {
     void commandsAreAppliedWhileTheTimerIsInFlight() {
         cluster.faults(Faults.NONE.withDelay(ofMillis(20), ofMillis(20)));
         for (int command = 0; command < 20; command++) {
-            var unused = leader.submit(schedule(command == 0 ? 100 : 600_000));
+            var _ = leader.submit(schedule(command == 0 ? 100 : 600_000));
             cluster.run(ofMillis(10));
         }
 

@@ -373,7 +373,7 @@ class BatchConnectionTest {
                 for (int group = 0; group < names.length; group++) {
                     CompletableFuture<?> result = groups.get(group).submit("INCR n " + (group + 1));
                     if (round == 100 && group == 0) {
-                        var unused = result.thenRun(() -> blockUnless(test));
+                        var _ = result.thenRun(() -> blockUnless(test));
                     } else {
                         results.add(result);
                     }

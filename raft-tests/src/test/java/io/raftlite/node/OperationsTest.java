@@ -229,11 +229,12 @@ class OperationsTest {
         // A and C each lack one group, and learn that they may not have these two.
         eventually(() -> ledBy("B").equals(List.of("one", "two")));
         eventually(() -> List.of("A", "C").stream()
-                .anyMatch(id -> ledBy("B").stream().allMatch(name -> group(id, name)
-                        .group()
-                        .engine()
-                        .pin()
-                        .holds(group(id, name).status()))));
+                .anyMatch(id -> ledBy("B").stream()
+                        .allMatch(name -> group(id, name)
+                                .group()
+                                .engine()
+                                .pin()
+                                .holds(group(id, name).status()))));
         assertThat(ledBy("B")).containsExactly("one", "two");
     }
 
@@ -306,8 +307,9 @@ class OperationsTest {
     void doctor_advises_pruning_a_leftover_only_while_its_group_serves() throws Exception {
         startAll();
         client.group("one").admin().remove("C");
-        eventually(() -> client.admin().examine().findings().stream().anyMatch(finding -> finding.adviceForShell()
-                .endsWith("delete this copy: raft-client groups prune one C")));
+        eventually(() -> client.admin().examine().findings().stream()
+                .anyMatch(finding ->
+                        finding.adviceForShell().endsWith("delete this copy: raft-client groups prune one C")));
 
         nodes.get("A").close();
 

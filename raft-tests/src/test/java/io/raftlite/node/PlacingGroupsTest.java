@@ -269,8 +269,9 @@ class PlacingGroupsTest {
     @Tag("operations")
     void a_node_that_has_lost_its_data_gets_no_group() throws Exception {
         for (String node : List.of("A", "B")) {
-            await("the registration of C").atMost(WAIT).until(() -> get(node, "/api/v1/groups")
-                    .contains("far"));
+            await("the registration of C")
+                    .atMost(WAIT)
+                    .until(() -> get(node, "/api/v1/groups").contains("far"));
         }
         assertThat(admin.createGroup("first", "store", 3, WAIT)).isTrue();
         nodes.get("C").close();

@@ -374,7 +374,7 @@ class RaftGroupsTest {
 
     private static void submit(RaftNode group, int commands) {
         for (int i = 0; i < commands; i++) {
-            var unused = group.submit(Registers.add("x", 1));
+            var _ = group.submit(Registers.add("x", 1));
         }
     }
 
@@ -477,7 +477,7 @@ class RaftGroupsTest {
         int slow = 2 * Runtime.getRuntime().availableProcessors() + 4;
         CountDownLatch blocked = new CountDownLatch(slow);
         for (int i = 0; i < slow; i++) {
-            var unused = node.group("slow" + i, Set.of("A"), new Registers()).read(() -> {
+            var _ = node.group("slow" + i, Set.of("A"), new Registers()).read(() -> {
                 blocked.countDown();
                 return end.join();
             });

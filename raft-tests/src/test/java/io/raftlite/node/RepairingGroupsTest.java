@@ -69,8 +69,9 @@ class RepairingGroupsTest {
 
         assertThatThrownBy(() -> admin.repair("C", WAIT, step -> {}))
                 .hasMessageEndingWith("no majority in pair")
-                .isInstanceOfSatisfying(RaftClientException.class, refusal -> assertThat(refusal.hint())
-                        .contains("Stop C", "planRecovery"));
+                .isInstanceOfSatisfying(
+                        RaftClientException.class,
+                        refusal -> assertThat(refusal.hint()).contains("Stop C", "planRecovery"));
         nodes.get("C").close();
 
         assertThat(admin.planRecovery(List.of("C")).toString()).contains("pair");

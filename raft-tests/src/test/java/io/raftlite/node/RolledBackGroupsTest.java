@@ -110,9 +110,11 @@ class RolledBackGroupsTest {
                             !nodes.get("A").catalog().orElseThrow().status().isLeader());
 
             assertThatThrownBy(() -> impatient.admin().repair("C", WAIT, step -> {}))
-                    .isInstanceOfSatisfying(RaftClientException.class, refusal -> assertThat(refusal.code())
-                            .as(refusal.getMessage())
-                            .isEqualTo("no-quorum"));
+                    .isInstanceOfSatisfying(
+                            RaftClientException.class,
+                            refusal -> assertThat(refusal.code())
+                                    .as(refusal.getMessage())
+                                    .isEqualTo("no-quorum"));
         }
     }
 
@@ -131,9 +133,10 @@ class RolledBackGroupsTest {
                     .build();
             nodes.put(id, RaftGroups.builder(config).stores().start());
         }
-        await().atMost(WAIT).until(() -> nodes.all().stream()
-                .map(node -> node.catalog().orElseThrow().status().configuration())
-                .allMatch(members -> members.voters().size() == 3 && !members.isJoint()));
+        await().atMost(WAIT)
+                .until(() -> nodes.all().stream()
+                        .map(node -> node.catalog().orElseThrow().status().configuration())
+                        .allMatch(members -> members.voters().size() == 3 && !members.isJoint()));
         String founder = nodes.get("C").catalog().orElseThrow().status().self().value();
         assertThat(nodes.get("A").move("moved", founder, "B", WAIT).join()).isTrue();
         nodes.stop("C");

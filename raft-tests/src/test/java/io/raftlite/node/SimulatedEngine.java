@@ -274,7 +274,7 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
     @Override
     public CompletableFuture<Status> awaitLeaderOtherThan(NodeId known, Duration limit) {
         if (status().asleep()) {
-            var unused = execute(new Call.Read(nothing, Consistency.LINEARIZABLE, 0));
+            var _ = execute(new Call.Read(nothing, Consistency.LINEARIZABLE, 0));
         }
         return watch.await(status -> !status.leader().equals(known), limit);
     }

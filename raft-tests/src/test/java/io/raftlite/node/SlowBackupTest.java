@@ -99,10 +99,10 @@ class SlowBackupTest {
         node.ready().join();
         node.submit(Notes.bytes("saved")).join();
         proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             while (true) {
                 Socket caller = proxy.accept();
-                var unusedResult = threads.submit(() -> forward(caller));
+                var _ = threads.submit(() -> forward(caller));
             }
         });
         client = RaftClient.builder()
@@ -118,7 +118,7 @@ class SlowBackupTest {
     private boolean forward(Socket caller) throws IOException {
         try (caller;
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            var unused = threads.submit(() -> caller.getInputStream().transferTo(server.getOutputStream()));
+            var _ = threads.submit(() -> caller.getInputStream().transferTo(server.getOutputStream()));
             server.setSoTimeout(MAX_SILENCE_MILLIS);
             byte[] bytes = new byte[8192];
             for (int count = 0; count >= 0; count = server.getInputStream().read(bytes)) {

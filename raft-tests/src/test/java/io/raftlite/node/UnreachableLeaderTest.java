@@ -87,9 +87,10 @@ class UnreachableLeaderTest {
     private void requireReplacement(Fault fault, boolean hasGroups) throws Exception {
         start(hasGroups);
         members.forEach(member -> member.ready().join());
-        await().atMost(TIMEOUT).until(() -> members.stream()
-                .allMatch(member ->
-                        !member.status().leader().isNone() && member.status().asleep() == hasGroups));
+        await().atMost(TIMEOUT)
+                .until(() -> members.stream()
+                        .allMatch(member -> !member.status().leader().isNone()
+                                && member.status().asleep() == hasGroups));
         NodeId old = members.get(0).status().leader();
         RaftNode follower = members.stream()
                 .filter(member -> !member.status().self().equals(old))

@@ -34,7 +34,7 @@ final class ClusterSteps {
 
     /** Submits a command without waiting for its result; the safety checker still verifies it. */
     static void submitAndForget(SimServer server) {
-        var unused = submit(server, "command");
+        var _ = submit(server, "command");
     }
 
     static CompletableFuture<Applied> read(SimServer server) {
@@ -110,8 +110,9 @@ final class ClusterSteps {
 
     /** Waits until the configuration has the incarnation of every member's disk. */
     static void awaitBound(Simulation cluster) {
-        cluster.awaitUntil("all members are bound to their disks", () -> cluster.configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        cluster.awaitUntil(
+                "all members are bound to their disks",
+                () -> cluster.configuration().members().stream().allMatch(member -> member.incarnation() != 0));
         cluster.awaitCalm();
     }
 

@@ -180,7 +180,7 @@ class FieldBugScenariosTest {
             awaitBound(cluster);
             cluster.network()
                     .drop(message -> committed ? leavesJoint(message) : message instanceof Message.AppendResponse);
-            var unused = leader.change(ConfigurationChange.of(demote("E")));
+            var _ = leader.change(ConfigurationChange.of(demote("E")));
             cluster.run(millis(100));
             assertThat(cluster.server("B").status().configuration().isJoint()).isTrue();
             assertThat(cluster.configuration().isJoint()).isEqualTo(committed);

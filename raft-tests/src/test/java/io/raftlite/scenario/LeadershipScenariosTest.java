@@ -155,8 +155,9 @@ class LeadershipScenariosTest {
         CompletableFuture<Applied> meanwhile = submit(leader, "set x 2");
 
         assertThat(failure(cluster, meanwhile))
-                .isInstanceOfSatisfying(RaftException.NotLeader.class, refused -> assertThat(refused.leader())
-                        .isEqualTo(NodeId.of("C")));
+                .isInstanceOfSatisfying(
+                        RaftException.NotLeader.class,
+                        refused -> assertThat(refused.leader()).isEqualTo(NodeId.of("C")));
         assertThat(failure(cluster, transfer)).isInstanceOf(RaftException.class);
         assertThat(leader.isLeader()).isTrue();
         write(cluster, "set x 3");
@@ -176,7 +177,7 @@ class LeadershipScenariosTest {
         cluster.run(millis(300));
         cluster.network().copy(message -> message instanceof Message.TimeoutNow);
         cluster.network().drop(message -> message instanceof Message.TimeoutNow);
-        var unused = old.transfer(NodeId.of("C"));
+        var _ = old.transfer(NodeId.of("C"));
         cluster.run(millis(800));
         assertThat(old.isLeader()).isTrue();
 

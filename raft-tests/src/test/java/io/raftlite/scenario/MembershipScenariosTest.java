@@ -311,8 +311,9 @@ class MembershipScenariosTest {
         CompletableFuture<Applied> second = leader.change(ConfigurationChange.of(demote("B")));
 
         assertThat(failure(cluster, second))
-                .isInstanceOfSatisfying(RaftException.Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(RaftException.Rejected.Reason.CONFLICT));
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RaftException.Rejected.Reason.CONFLICT));
         cluster.network().heal();
         cluster.await(first);
         awaitVoters(cluster, "A", "B");
@@ -331,8 +332,9 @@ class MembershipScenariosTest {
                 leader.change(ConfigurationChange.of(remove(leader.id().equals(NodeId.of("A")) ? "B" : "A")));
 
         assertThat(failure(cluster, unsafe))
-                .isInstanceOfSatisfying(RaftException.Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(RaftException.Rejected.Reason.UNSAFE));
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RaftException.Rejected.Reason.UNSAFE));
     }
 
     /** The leader that began a membership change is gone, and the next one must finish it (etcd-io/etcd#12136). */
@@ -374,8 +376,9 @@ class MembershipScenariosTest {
         SimServer b = cluster.server("B");
         cluster.network().drop(message -> message instanceof Message.AppendResponse);
         cluster.run(millis(1_000));
-        cluster.awaitUntil("B, C or D leads", () -> cluster.servers().stream()
-                .anyMatch(server -> server != a && server.isLeader()));
+        cluster.awaitUntil(
+                "B, C or D leads",
+                () -> cluster.servers().stream().anyMatch(server -> server != a && server.isLeader()));
         SimServer next = cluster.servers().stream()
                 .filter(server -> server != a && server.isLeader())
                 .findFirst()
@@ -513,10 +516,12 @@ class MembershipScenariosTest {
     }
 
     private static void awaitRefused(Simulation cluster, String id) {
-        cluster.awaitUntil(id + " is refused", () -> cluster.configuration()
-                .member(NodeId.of(id))
-                .filter(Member::isForgetful)
-                .isPresent());
+        cluster.awaitUntil(
+                id + " is refused",
+                () -> cluster.configuration()
+                        .member(NodeId.of(id))
+                        .filter(Member::isForgetful)
+                        .isPresent());
     }
 
     /**

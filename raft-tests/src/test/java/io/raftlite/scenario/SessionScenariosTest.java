@@ -110,8 +110,10 @@ class SessionScenariosTest {
                 cluster.awaitLeader().submit(bytes("add n 1"), new Origin.InSession(session, 1, 0));
 
         assertThat(failure(cluster, old))
-                .isInstanceOfSatisfying(RaftException.Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(RaftException.Rejected.Reason.ALREADY_SEEN));
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        rejected ->
+                                assertThat(rejected.reason()).isEqualTo(RaftException.Rejected.Reason.ALREADY_SEEN));
     }
 
     /**
@@ -137,8 +139,10 @@ class SessionScenariosTest {
                 cluster.awaitLeader().submit(bytes("add n 1"), new Origin.InSession(idle, 1, 0));
 
         assertThat(failure(cluster, late))
-                .isInstanceOfSatisfying(RaftException.Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(RaftException.Rejected.Reason.SESSION_EXPIRED));
+                .isInstanceOfSatisfying(
+                        RaftException.Rejected.class,
+                        rejected ->
+                                assertThat(rejected.reason()).isEqualTo(RaftException.Rejected.Reason.SESSION_EXPIRED));
         assertThat(submit(cluster, new Origin.InSession(busy, 1, 0)).replayed()).isTrue();
         assertThat(number(submit(cluster, new Origin.InSession(busy, 2, 1)))).isEqualTo(3);
     }

@@ -72,10 +72,12 @@ class SlowDiskScenariosTest {
 
     /** After a split vote, a loser may begin the next term just before the last vote reaches the winner, and depose it. */
     private static SimServer awaitLastWinner(Simulation cluster) {
-        cluster.awaitUntil("all servers follow one leader", () -> cluster.leader()
-                .filter(leader -> cluster.servers().stream()
-                        .allMatch(server -> server.status().leader().equals(leader.id())))
-                .isPresent());
+        cluster.awaitUntil(
+                "all servers follow one leader",
+                () -> cluster.leader()
+                        .filter(leader -> cluster.servers().stream()
+                                .allMatch(server -> server.status().leader().equals(leader.id())))
+                        .isPresent());
         return cluster.awaitLeader();
     }
 

@@ -20,9 +20,10 @@ import org.junit.jupiter.api.Test;
 /** Truncating the log after snapshots, and repairing servers that need removed entries. */
 class SnapshotScenariosTest {
     private static Simulation.Builder compacting(long seed) {
-        return Simulation.of(3).seed(seed).machine(Registers::new).config(config -> config.snapshotBytes(600)
-                .logCacheBytes(300)
-                .maxAppendBytes(200));
+        return Simulation.of(3)
+                .seed(seed)
+                .machine(Registers::new)
+                .config(config -> config.snapshotBytes(600).logCacheBytes(300).maxAppendBytes(200));
     }
 
     private static void writeMuch(Simulation cluster) {
@@ -45,10 +46,12 @@ class SnapshotScenariosTest {
     }
 
     private static void awaitEqual(Simulation cluster, SimServer laggard) {
-        cluster.awaitUntil(laggard + " has applied what the leader has", () -> cluster.leader()
-                .filter(leader ->
-                        laggard.status().appliedIndex() == leader.status().lastIndex())
-                .isPresent());
+        cluster.awaitUntil(
+                laggard + " has applied what the leader has",
+                () -> cluster.leader()
+                        .filter(leader -> laggard.status().appliedIndex()
+                                == leader.status().lastIndex())
+                        .isPresent());
     }
 
     @Test

@@ -88,7 +88,7 @@ class UnreachableLeaderScenariosTest {
         SimServer busy = cluster.server("A");
 
         for (int time = 0; time < 4_000 && cluster.leader().orElse(busy) == busy; time += 5) {
-            var unused = busy.submit(Registers.add("x", 1));
+            var _ = busy.submit(Registers.add("x", 1));
             if (time % 250 == 0) {
                 cluster.servers().forEach(server -> server.unreachable(A));
             }

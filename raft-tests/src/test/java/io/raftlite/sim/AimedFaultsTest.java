@@ -41,7 +41,7 @@ class AimedFaultsTest {
                 List<Long> due = List.copyOf(open);
                 open.clear();
                 for (long command : due) {
-                    var unused = leader.submit(CODECS, command)
+                    var _ = leader.submit(CODECS, command)
                             .handle((done, failure) -> failure != null && open.add(command));
                 }
                 cluster.run(PAUSE);
@@ -82,7 +82,7 @@ class AimedFaultsTest {
                 String id = cluster.awaitLeader();
                 ReplicaDriver member = cluster.driver(id);
                 long before = member.status().snapshot().index();
-                var unused = member.submit(CODECS, command);
+                var _ = member.submit(CODECS, command);
                 cluster.runUntil(PAUSE, () -> member.status().snapshot().index() > before);
                 cluster.run(Duration.ZERO);
                 if (member.status().snapshot().index() > before && hasCrashed(cluster, id, member)) {
@@ -96,12 +96,16 @@ class AimedFaultsTest {
     @Test
     void a_long_request_timeout_does_not_take_the_majority_away_for_as_long() {
         DriverCluster.forSeeds(1, 3, seed -> {
-            var cluster = DriverCluster.of(2, seed, Journal::new, process -> process.builder()
-                    .config(config -> config.requestTimeout(Duration.ofMinutes(2)))
-                    .start(process.scheduler()));
+            var cluster = DriverCluster.of(
+                    2,
+                    seed,
+                    Journal::new,
+                    process -> process.builder()
+                            .config(config -> config.requestTimeout(Duration.ofMinutes(2)))
+                            .start(process.scheduler()));
             cluster.injectFaults(Duration.ofMinutes(5));
             for (long command = 0; command < COMMANDS; command++) {
-                var unused = cluster.driver(cluster.awaitLeader()).submit(CODECS, command);
+                var _ = cluster.driver(cluster.awaitLeader()).submit(CODECS, command);
                 cluster.run(PAUSE);
             }
 

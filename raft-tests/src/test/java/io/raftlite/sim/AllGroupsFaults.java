@@ -55,21 +55,22 @@ final class AllGroupsFaults {
 
     private static void takeSnapshots(SimHost host) {
         for (SimServer server : host.servers()) {
-            var unused = server.takeSnapshot();
+            var _ = server.takeSnapshot();
         }
     }
 
     private void transfer(NodeId target) {
         world.each(group -> group.leader().ifPresent(leader -> {
-            var unused = leader.transfer(target);
+            var _ = leader.transfer(target);
         }));
     }
 
     /** The first group jumps last, because its fault also plans the failure of the node. */
     private void jump() {
-        fault.leader().ifPresent(leader -> world.host(leader.id()).servers().stream()
-                .filter(server -> server != leader)
-                .forEach(server -> server.jump(server.status().lastIndex() + 100)));
+        fault.leader()
+                .ifPresent(leader -> world.host(leader.id()).servers().stream()
+                        .filter(server -> server != leader)
+                        .forEach(server -> server.jump(server.status().lastIndex() + 100)));
         ProcessFaults.jump(fault);
     }
 

@@ -35,7 +35,7 @@ class BarScenariosTest {
         SimServer c = cluster.server("C");
         cluster.network().cut(a.id(), c.id());
         a.storage().hold();
-        var unused = bar(a, c);
+        var _ = bar(a, c);
         cluster.awaitUntil(
                 "B has stored the bar", () -> bars(b, c) && !b.storage().isWriting());
         cluster.network().heal();
@@ -209,8 +209,9 @@ class BarScenariosTest {
 
     private static void elect(Simulation cluster, SimServer leader) {
         leader.campaign();
-        cluster.awaitUntil("all members are bound to their disks", () -> cluster.configuration().members().stream()
-                .allMatch(member -> member.incarnation() != 0));
+        cluster.awaitUntil(
+                "all members are bound to their disks",
+                () -> cluster.configuration().members().stream().allMatch(member -> member.incarnation() != 0));
         cluster.awaitCalm();
     }
 

@@ -150,9 +150,11 @@ class ClusterSimulationTest {
 
     /** Some notes are empty, because a leader of the earlier release refuses all others. */
     private static ClusterSimulation adding(String note) {
-        return ClusterSimulation.of(After::new).upgradedFrom(Before::new).commands(random -> new After()
-                .commands()
-                .encode(new After.Add(random.between(0, 9), random.oneOf(List.of("", note)))));
+        return ClusterSimulation.of(After::new)
+                .upgradedFrom(Before::new)
+                .commands(random -> new After()
+                        .commands()
+                        .encode(new After.Add(random.between(0, 9), random.oneOf(List.of("", note)))));
     }
 
     @Test

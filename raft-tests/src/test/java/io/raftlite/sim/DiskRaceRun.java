@@ -170,7 +170,7 @@ final class DiskRaceRun implements SimMachine, StorageContract.Bench {
     @Override
     public void crash() throws IOException {
         if (random.happens(0.25)) {
-            var unused = call(() -> {
+            var _ = call(() -> {
                 data.close();
                 if (groups != null) {
                     groups.close();

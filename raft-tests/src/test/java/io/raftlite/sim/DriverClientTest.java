@@ -57,7 +57,7 @@ class DriverClientTest {
     void a_cluster_is_not_calm_while_a_request_is_open() {
         cluster.awaitCalm();
 
-        var unused = cluster.client().submit(CODECS, 7L);
+        var _ = cluster.client().submit(CODECS, 7L);
         cluster.awaitCalm();
 
         assertThat(cluster.running())

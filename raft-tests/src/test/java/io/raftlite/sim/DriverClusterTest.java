@@ -38,7 +38,7 @@ class DriverClusterTest {
         var cluster = DriverCluster.of(3, seed, Journal::new, DriverProcess::start);
         cluster.injectFaults(Duration.ofSeconds(10));
         for (long command = 0; command < 50; command++) {
-            var unused = cluster.anyProgram().submit(CODECS, command);
+            var _ = cluster.anyProgram().submit(CODECS, command);
             cluster.run(Duration.ofMillis(150));
         }
         cluster.awaitCalm();
@@ -77,9 +77,10 @@ class DriverClusterTest {
         List<String> events = new ArrayList<>();
         cluster.program("B").onMessage((from, bytes) -> events.add("message"));
         DriverProcess<Journal> crashed = cluster.program("A");
-        cluster.running().forEach(id -> cluster.program(id)
-                .scheduler()
-                .schedule(() -> events.add(id), id.charAt(0), TimeUnit.MILLISECONDS));
+        cluster.running()
+                .forEach(id -> cluster.program(id)
+                        .scheduler()
+                        .schedule(() -> events.add(id), id.charAt(0), TimeUnit.MILLISECONDS));
 
         cluster.restart("A");
         crashed.send(B, new byte[1]);
@@ -93,7 +94,7 @@ class DriverClusterTest {
         var cluster = founded(1);
         cluster.faults(Faults.NONE.withFlush(SECOND, SECOND));
         for (long command = 1; command <= 20; command++) {
-            var unused = cluster.driver("A").submit(CODECS, command);
+            var _ = cluster.driver("A").submit(CODECS, command);
             cluster.run(Duration.ofMillis(5));
         }
 
@@ -145,9 +146,10 @@ class DriverClusterTest {
             for (CompletableFuture<?> call :
                     List.of(member.submit(Journal.CODECS, 1L), member.read(() -> 1), member.awaitLeader())) {
                 Throwable reason = cluster.await(call.handle((result, failure) -> failure));
-                assertThat(reason).isInstanceOfSatisfying(RaftException.NotLeader.class, refusal -> assertThat(
-                                refusal.isRemoved())
-                        .isTrue());
+                assertThat(reason)
+                        .isInstanceOfSatisfying(
+                                RaftException.NotLeader.class,
+                                refusal -> assertThat(refusal.isRemoved()).isTrue());
             }
             cluster.crash(removed);
             cluster.start(removed);
@@ -210,8 +212,7 @@ class DriverClusterTest {
         var cluster = founded(3);
         ReplicaDriver member = cluster.driver("A");
 
-        var unused =
-                member.read(() -> 1).thenApply(first -> member.read(() -> 2).join());
+        var _ = member.read(() -> 1).thenApply(first -> member.read(() -> 2).join());
 
         assertThatThrownBy(() -> cluster.run(SECOND)).hasMessageContaining("cluster.await(future)");
     }
@@ -284,9 +285,11 @@ class DriverClusterTest {
         assertThatThrownBy(() -> cluster.start("A")).hasMessageContaining("A runs already");
         assertThatThrownBy(() -> cluster.join("B")).hasMessageContaining("wipe it");
         assertThatThrownBy(() -> cluster.isolate("b")).hasMessageContaining("none of the servers");
-        assertThatThrownBy(() -> DriverCluster.of(1, 1, Journal::new, process -> process.builder()
-                        .inMemory(() -> 1)
-                        .start(process.scheduler())))
+        assertThatThrownBy(() -> DriverCluster.of(
+                        1,
+                        1,
+                        Journal::new,
+                        process -> process.builder().inMemory(() -> 1).start(process.scheduler())))
                 .hasMessageContaining("unchecked()");
     }
 }

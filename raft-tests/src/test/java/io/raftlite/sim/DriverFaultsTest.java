@@ -54,7 +54,10 @@ class DriverFaultsTest {
 
     private DriverCluster.Builder<Journal, ReplicaDriver> journals(int founders, long seed) {
         return DriverCluster.builder(
-                founders, seed, Journal::new, process -> settings.getOrDefault(process.id(), UnaryOperator.identity())
+                founders,
+                seed,
+                Journal::new,
+                process -> settings.getOrDefault(process.id(), UnaryOperator.identity())
                         .apply(process.builder())
                         .start(process.scheduler()));
     }
@@ -325,8 +328,10 @@ class DriverFaultsTest {
         ReplicaDriver follower = cluster.driver(leader.status().self().value().equals("A") ? "B" : "A");
         assertThatThrownBy(() -> cluster.await(follower.submit(CODECS, 1L)))
                 .cause()
-                .isInstanceOfSatisfying(RaftException.NotLeader.class, refusal -> assertThat(refusal.leader())
-                        .isEqualTo(leader.status().self()));
+                .isInstanceOfSatisfying(
+                        RaftException.NotLeader.class,
+                        refusal -> assertThat(refusal.leader())
+                                .isEqualTo(leader.status().self()));
 
         assertThatThrownBy(() -> cluster.await(leader.submit(CODECS, -1L)))
                 .hasCauseInstanceOf(RaftException.NodeStopped.class);

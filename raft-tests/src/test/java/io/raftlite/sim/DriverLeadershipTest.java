@@ -68,7 +68,7 @@ class DriverLeadershipTest {
                     own.driver("A")
                             .onLeaderChange(
                                     leader -> assertThat(leader).as("planted").isNull());
-                    var unused = own.driver("A").stop();
+                    var _ = own.driver("A").stop();
                 }))
                 .hasMessageContainingAll("a listener of A", "planted");
     }

@@ -92,7 +92,7 @@ final class DriverOperator {
         }
         boolean isMember = leader.configuration().contains(member);
         if (phase == Phase.REPAIRING && isMember && !admitsNewDisk(leader)) {
-            var unused = cluster.driver(leader.self().value()).repair(member);
+            var _ = cluster.driver(leader.self().value()).repair(member);
         } else if (phase == Phase.REMOVING && isMember) {
             request(leader, new ConfigurationChange.Remove(member));
         } else if (phase == Phase.REMOVING) {
@@ -112,7 +112,7 @@ final class DriverOperator {
     }
 
     private void request(Status leader, ConfigurationChange.Step step) {
-        var unused = cluster.driver(leader.self().value()).change(ConfigurationChange.of(step));
+        var _ = cluster.driver(leader.self().value()).change(ConfigurationChange.of(step));
     }
 
     /** Returns the leader if its configuration is committed, and no member, running or not, has seen a later term. */

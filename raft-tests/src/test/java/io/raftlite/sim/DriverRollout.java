@@ -71,7 +71,7 @@ final class DriverRollout {
     private void raise(DriverCluster<Journal, ?> cluster, int version) {
         requested = Math.max(requested, version);
         cluster.leader().ifPresent(leader -> {
-            var unused = cluster.driver(leader).raiseVersion(version);
+            var _ = cluster.driver(leader).raiseVersion(version);
         });
     }
 

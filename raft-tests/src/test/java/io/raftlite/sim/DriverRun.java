@@ -110,7 +110,7 @@ final class DriverRun {
             end.accept(id);
             crashed.add(id);
         } else if (random.happens(isolated.contains(id) ? 0.08 : 0.02)) {
-            var unused = isolated.remove(id) || isolated.add(id);
+            var _ = isolated.remove(id) || isolated.add(id);
             partition();
         }
     }
@@ -156,7 +156,7 @@ final class DriverRun {
         cluster.leader()
                 .filter(leader -> rollout.knows(cluster.machine(leader), command))
                 .ifPresent(leader -> {
-                    var unused = cluster.driver(leader)
+                    var _ = cluster.driver(leader)
                             .submit(Journal.CODECS, command)
                             .thenAccept(position -> acknowledged.merge(position, command, (first, second) -> -1L));
                 });
@@ -206,8 +206,9 @@ final class DriverRun {
             assertThat(cluster.machine(id).commands).as("the journal of %s", id).isEqualTo(commands);
             assertThat(cluster.driver(id).stopped()).isNotDone();
         }
-        assertThat(acknowledged).allSatisfy((position, command) -> assertThat(commands.get(position))
-                .isEqualTo(command));
+        assertThat(acknowledged)
+                .allSatisfy((position, command) ->
+                        assertThat(commands.get(position)).isEqualTo(command));
         assertThat(commands.stream().filter(command -> command > 0)).doesNotHaveDuplicates();
         assertThat(areReadsCurrent).allMatch(read -> read.getNow(true));
     }

@@ -34,7 +34,7 @@ class DurableRunTest {
                 earlier.put(directories.read(directory).registers(), before);
             }
 
-            /** Simulates a broken database: the record of the last batch has survived, but its commands have not. */
+            // Simulates a broken database: the record of the last batch has survived, but its commands have not.
             @Override
             public void open(Path opened) {
                 directory = opened;
@@ -50,7 +50,7 @@ class DurableRunTest {
     @Test
     void a_database_whose_index_is_too_low_is_found() {
         assertFound((directories, sendsFiles) -> new DurableRegisters(directories, sendsFiles) {
-            /** Simulates a broken database: the commands of the last batch have survived, but its record has not. */
+            // Simulates a broken database: the commands of the last batch have survived, but its record has not.
             @Override
             public void open(Path opened) {
                 Content found = directories.read(opened);

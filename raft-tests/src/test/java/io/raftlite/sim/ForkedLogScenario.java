@@ -44,23 +44,23 @@ public final class ForkedLogScenario {
         SimServer rival = copy.isLeader() ? copy : removed;
         long length = good.status().lastIndex();
         while (rival.status().lastIndex() < length) {
-            var unused = world.await(rival.submit(ByteBuffer.allocate(1)));
+            var _ = world.await(rival.submit(ByteBuffer.allocate(1)));
         }
         world.awaitUntil("A has committed as much as C", () -> copy.status().commitIndex() == length);
 
         world.network().heal(good.id(), copy.id());
         world.network().heal(copy.id(), good.id());
-        var unused = good.submit(ByteBuffer.allocate(1));
+        var _ = good.submit(ByteBuffer.allocate(1));
         world.awaitUntil("A halts", () -> !copy.isRunning());
     }
 
     private static void change(Simulation world, SimServer leader, ConfigurationChange.Step step) {
-        var unused = world.await(leader.change(ConfigurationChange.of(step)));
+        var _ = world.await(leader.change(ConfigurationChange.of(step)));
         world.run(Duration.ofSeconds(1));
     }
 
     private static void transfer(Simulation world, SimServer from, SimServer to) {
-        var unused = world.await(from.transfer(to.id()));
+        var _ = world.await(from.transfer(to.id()));
         world.run(Duration.ofSeconds(1));
     }
 }

@@ -182,7 +182,7 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
             String description, CompletableFuture<Applied> result, Function<Calls, CompletableFuture<Applied>> call) {
         enter(() -> description + server.id(), 4, () -> {
             Calls calls = context.jvm.random().happens(0.5) ? engine.program() : engine.requests();
-            var unused = call.apply(calls).whenComplete((applied, failure) -> {
+            var _ = call.apply(calls).whenComplete((applied, failure) -> {
                 if (failure == null) {
                     result.complete(applied);
                 } else {
@@ -222,8 +222,10 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
         Lots random = context.jvm.random();
         if (context.world.hasFaults()
                 && random.happens(10 * context.world.connections().resets())) {
-            context.world.sockets().opened(from, server.id()).forEach(socket -> socket.peer()
-                    .resetAfter(random.between(0, 40), false));
+            context.world
+                    .sockets()
+                    .opened(from, server.id())
+                    .forEach(socket -> socket.peer().resetAfter(random.between(0, 40), false));
         }
     }
 

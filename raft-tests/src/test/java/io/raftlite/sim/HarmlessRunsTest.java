@@ -78,7 +78,7 @@ class HarmlessRunsTest {
         SimServer leader = cluster.awaitLeader();
         SimServer added = cluster.add("D");
         cluster.eventQueue().in(SECOND.toNanos(), () -> {
-            var unused = leader.change(adding("D"));
+            var _ = leader.change(adding("D"));
         });
 
         new QuiescencePhase(cluster, new Lots(1, "idle")).run();

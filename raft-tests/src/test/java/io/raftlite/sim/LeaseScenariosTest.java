@@ -70,9 +70,10 @@ class LeaseScenariosTest {
 
         assertThat(Duration.ofNanos(endedNanos - opened)).isBetween(ttl.minusMillis(10), ttl.plus(ELECTION));
         assertThat(renewed)
-                .satisfiesAnyOf(result -> assertThat(result).isCompletedExceptionally(), result -> assertThat(
-                                LeaseCommand.expired(result.join().result()))
-                        .containsExactly(LEASE));
+                .satisfiesAnyOf(
+                        result -> assertThat(result).isCompletedExceptionally(),
+                        result -> assertThat(LeaseCommand.expired(result.join().result()))
+                                .containsExactly(LEASE));
         assertThat(LeaseCommand.expired(
                         cluster.await(cluster.awaitLeader().submit(renewal())).result()))
                 .containsExactly(LEASE);
@@ -125,7 +126,7 @@ class LeaseScenariosTest {
         old.clock().drift(200_000);
         cluster.run(Duration.ofSeconds(30));
         cluster.network().partition(List.of(old.id(), late.id()), others.subList(1, 4));
-        var unused = old.submit(WordListMachine.bytes("SET lost=1"));
+        var _ = old.submit(WordListMachine.bytes("SET lost=1"));
         cluster.awaitUntil(
                 "another leads",
                 () -> cluster.leader().filter(one -> one != old).isPresent());

@@ -44,7 +44,7 @@ final class ProgramThreads {
     }
 
     private void submit(GroupProcess process, int thread, SortedMap<Long, Long> indexByPosition) {
-        var unused = process.call(engine -> {
+        var _ = process.call(engine -> {
             long position = ++submitted;
             Status before = engine.status();
             return engine.submitFrom(thread, Registers.set("threads", position)).thenApply(applied -> {

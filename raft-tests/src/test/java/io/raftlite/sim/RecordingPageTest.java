@@ -138,9 +138,10 @@ class RecordingPageTest {
                 .extracting(step -> step.get(2).getAsString())
                 .contains("A starts", "B starts", "C starts")
                 .anyMatch(text -> text.matches("[ABC] crashes"));
-        assertThat(rows(data, "changes")).anySatisfy(change -> assertThat(
-                        change.get(2).getAsJsonArray().get(7).getAsLong())
-                .isPositive());
+        assertThat(rows(data, "changes"))
+                .anySatisfy(change -> assertThat(
+                                change.get(2).getAsJsonArray().get(7).getAsLong())
+                        .isPositive());
     }
 
     @Test

@@ -35,7 +35,7 @@ class RemovalProofTest {
     @ValueSource(booleans = {false, true})
     void a_leader_that_has_missed_the_commit_of_its_removal_learns_it_after_a_snapshot(boolean changesAgain) {
         world.network().drop(message -> message.envelope().to().equals(c.id()) && !isMember(c));
-        var unused = c.change(removing(c));
+        var _ = c.change(removing(c));
         world.run(SECOND.multipliedBy(5));
         compact(a);
         compact(b);
@@ -71,7 +71,7 @@ class RemovalProofTest {
         dropPreVotesOf(c);
         connect(c, d);
         world.awaitUntil("D leads the good side", d::isLeader);
-        var unused = world.await(d.submit(ByteBuffer.allocate(1)));
+        var _ = world.await(d.submit(ByteBuffer.allocate(1)));
     }
 
     /** That leader would take the proof, although the good side may still need its log for an election. */
@@ -81,7 +81,7 @@ class RemovalProofTest {
         world.run(SECOND);
         transfer(c, d);
         world.network().drop(message -> message.envelope().to().equals(d.id()) && !isMember(d));
-        var unused = d.change(removing(d));
+        var _ = d.change(removing(d));
         world.awaitUntil("D has appended its removal", () -> !isMember(d));
         world.network().heal();
         world.network().partition(List.of(d.id()), world.othersThan(d.id()));
@@ -116,7 +116,7 @@ class RemovalProofTest {
         dropPreVotesOf(a);
         world.awaitUntil("the old majority elects B", b::isLeader);
         while (b.status().lastIndex() < index - 1) {
-            var unused = world.await(b.submit(ByteBuffer.allocate(1)));
+            var _ = world.await(b.submit(ByteBuffer.allocate(1)));
         }
         addLearner(b, "E");
         assertThat(a.status().configurationIndex()).isEqualTo(index);
@@ -172,18 +172,18 @@ class RemovalProofTest {
     }
 
     private void change(SimServer leader, ConfigurationChange change) {
-        var unused = world.await(leader.change(change));
+        var _ = world.await(leader.change(change));
         world.run(SECOND);
     }
 
     private void transfer(SimServer from, SimServer to) {
-        var unused = world.await(from.transfer(to.id()));
+        var _ = world.await(from.transfer(to.id()));
         world.run(SECOND);
     }
 
     /** A running server keeps the entries in its cache; after a restart, its log begins at the snapshot. */
     private void compact(SimServer server) {
-        var unused = world.await(server.takeSnapshot());
+        var _ = world.await(server.takeSnapshot());
         server.crash();
         server.start();
         world.run(SECOND.multipliedBy(5));

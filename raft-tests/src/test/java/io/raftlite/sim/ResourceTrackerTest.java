@@ -172,7 +172,7 @@ class ResourceTrackerTest {
         cluster.await(server.submit(WordListMachine.bytes("one")));
         server.storage().fill(0);
         server.storage().snapshots().hold();
-        var unused = server.takeSnapshot();
+        var _ = server.takeSnapshot();
         cluster.awaitUntil("a snapshot is being saved", server.storage().snapshots()::isSaving);
         AtomicInteger releases = closings.get(closings.size() - 1);
         assertThat(releases).hasValue(0);

@@ -144,7 +144,7 @@ class SaturatedDiskTest {
         ByteBuffer large = ByteBuffer.allocate(WINDOW_BYTES / 64);
         for (int step = 0; step < 20 * seconds; step++) {
             for (int i = 0; i < 8; i++) {
-                var unused = leader.submit(large.duplicate());
+                var _ = leader.submit(large.duplicate());
             }
             smallWrites.add(leader.submit(ByteBuffer.allocate(1)));
             cluster.run(Duration.ofMillis(50));

@@ -56,6 +56,6 @@ public final class SecondBootstrapScenario {
     }
 
     private static void commit(Simulation cluster, String command) {
-        var unused = cluster.await(cluster.server("B").submit(UTF_8.encode(command)));
+        var _ = cluster.await(cluster.server("B").submit(UTF_8.encode(command)));
     }
 }

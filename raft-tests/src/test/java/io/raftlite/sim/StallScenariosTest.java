@@ -37,7 +37,7 @@ class StallScenariosTest {
     }
 
     private void submitAndRun(SimServer server, long seconds) {
-        var unused = submit(server, 10);
+        var _ = submit(server, 10);
         cluster.run(Duration.ofSeconds(seconds));
     }
 
@@ -71,10 +71,10 @@ class StallScenariosTest {
     /** Blocks the leader's state machine with one query, behind which a write waits. */
     private void queryFor(Duration time) {
         first.slowMachine(time.toNanos());
-        var unused = first.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
+        var _ = first.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
         cluster.run(Duration.ofMillis(50));
         first.slowMachine(0);
-        var unusedWrite = submit(first, 10);
+        var _ = submit(first, 10);
     }
 
     @Test
@@ -102,7 +102,7 @@ class StallScenariosTest {
     @Test
     void the_ten_seconds_count_from_the_start_of_the_query() {
         first.slowMachine(HOUR_NANOS);
-        var unused = first.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
+        var _ = first.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
         cluster.run(Duration.ofSeconds(6));
 
         submitAndRun(first, 6);
@@ -168,7 +168,7 @@ class StallScenariosTest {
     void a_leader_stays_while_the_disks_of_the_others_hang() {
         cluster.othersThan(first.id())
                 .forEach(id -> cluster.server(id).storage().hold());
-        var unused = submit(first, 10);
+        var _ = submit(first, 10);
 
         // The connections break meanwhile, which looks like a loss of the appends.
         for (int i = 0; i < 20; i++) {
@@ -243,7 +243,7 @@ class StallScenariosTest {
         sites.awaitCalm();
 
         stalled.slowMachine(HOUR_NANOS);
-        var unused = submit(stalled, 10);
+        var _ = submit(stalled, 10);
         sites.run(Duration.ofSeconds(15));
 
         assertThat(sites.awaitLeader().id()).isNotIn(stalled.id(), NodeId.of(tieBreaker));

@@ -138,7 +138,7 @@ class SwallowedViolationsTest {
         Simulation cluster = Simulation.of(1).machine(() -> violatingIn(method)).start();
         SimServer leader = cluster.awaitLeader();
 
-        var unused = List.of(leader.submit(order(1)), leader.read(order(1), Consistency.LINEARIZABLE));
+        var _ = List.of(leader.submit(order(1)), leader.read(order(1), Consistency.LINEARIZABLE));
 
         assertThatThrownBy(() -> cluster.run(Duration.ofSeconds(1))).hasMessageStartingWith("violated in " + method);
     }

@@ -193,7 +193,7 @@ class TimerScenariosTest {
         for (int round = 0; round < 20; round++) {
             leader = cluster.awaitLeader();
             for (int timer = 0; timer < 5; timer++) {
-                var unused = leader.submit(schedule(random.between(0, 400)));
+                var _ = leader.submit(schedule(random.between(0, 400)));
                 cluster.run(ofMillis(random.between(0, 80)));
             }
             random.oneOf(faults()).run();
@@ -214,7 +214,7 @@ class TimerScenariosTest {
                     leader.start();
                 },
                 () -> {
-                    var unused = leader.transfer(followers().get(0).id());
+                    var _ = leader.transfer(followers().get(0).id());
                 },
                 () -> leader.pause(ofSeconds(1).toNanos()),
                 () -> cluster.network().partition(List.of(leader.id()), cluster.othersThan(leader.id())));

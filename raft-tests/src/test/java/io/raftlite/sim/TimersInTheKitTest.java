@@ -233,8 +233,10 @@ class TimersInTheKitTest {
 
         ClusterSimulation.Report report = ClusterSimulation.of(Alarms::new)
                 .commands(random -> commands.encode(new Alarms.Schedule(random.between(0, 60_000))))
-                .invariant("no timer is early", Alarms.class, alarms -> alarms.state().lateMillis().stream()
-                        .allMatch(late -> late >= 0))
+                .invariant(
+                        "no timer is early",
+                        Alarms.class,
+                        alarms -> alarms.state().lateMillis().stream().allMatch(late -> late >= 0))
                 .seeds(1, SEEDS / 3)
                 .run();
 
@@ -242,8 +244,11 @@ class TimersInTheKitTest {
     }
 
     private static void assertFails(Runnable check, String rule) {
-        assertThatThrownBy(check::run).isInstanceOfSatisfying(SimulationException.class, failure -> assertThat(
-                        failure.getMessage().lines().findFirst().orElseThrow())
-                .contains(rule));
+        assertThatThrownBy(check::run)
+                .isInstanceOfSatisfying(
+                        SimulationException.class,
+                        failure -> assertThat(
+                                        failure.getMessage().lines().findFirst().orElseThrow())
+                                .contains(rule));
     }
 }

@@ -226,7 +226,7 @@ class VersionsInTheKitTest {
 
             @Override
             public void migrate(ApplyContext entry) {
-                var unused = apply(entry, WordListMachine.bytes("v" + entry.version()));
+                var _ = apply(entry, WordListMachine.bytes("v" + entry.version()));
             }
         };
 

@@ -113,13 +113,12 @@ public class VisibilityQueue extends TypedMachine<VisibilityQueue.Command, Long,
         if (bug == Bug.TIMER_CHANGES_STATE) {
             jobs.sort(Comparator.comparingLong(Job::deadlineMillis));
         }
-        long error =
-                switch (bug) {
-                    case SCHEDULED_LATE -> 1;
-                    case SCHEDULED_EARLY -> -60_000;
-                    case TIMER_THROWS -> throw new IllegalStateException("no deadline");
-                    default -> 0;
-                };
+        long error = switch (bug) {
+            case SCHEDULED_LATE -> 1;
+            case SCHEDULED_EARLY -> -60_000;
+            case TIMER_THROWS -> throw new IllegalStateException("no deadline");
+            default -> 0;
+        };
         return nextDeadline()
                 .filter(deadline -> bug != Bug.NEVER_SCHEDULED && !hasLostTimer)
                 .map(deadline -> new ScheduledCommand<>(deadline + error, new Expire()));

@@ -35,12 +35,14 @@ final class TraceMutations {
         mutations.put("read", (line, other) -> add(line, "id", 1_000));
         mutations.put("disconnected", (line, other) -> line.add("peer", line.get("s")));
         mutations.put("propose", (line, other) -> add(first(line, "entries"), "term", -1));
-        mutations.put("change", (line, other) -> first(line, "entries")
-                .getAsJsonObject("config")
-                .add("voters", new JsonArray()));
-        mutations.put("leave", (line, other) -> first(line, "entries")
-                .getAsJsonObject("config")
-                .add("members", new JsonArray()));
+        mutations.put(
+                "change",
+                (line, other) ->
+                        first(line, "entries").getAsJsonObject("config").add("voters", new JsonArray()));
+        mutations.put(
+                "leave",
+                (line, other) ->
+                        first(line, "entries").getAsJsonObject("config").add("members", new JsonArray()));
         for (String action : List.of("crash", "leader", "candidate", "pre-candidate", "step down", "forget", "round")) {
             mutations.put(action, (line, other) -> line.addProperty("s", other));
         }

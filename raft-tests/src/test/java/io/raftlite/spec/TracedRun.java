@@ -73,10 +73,10 @@ final class TracedRun {
             case 6 -> world.servers().forEach(each -> each.storage().release());
             case 7 -> server.campaign();
             case 8 -> {
-                var unused = leader().transfer(NodeId.NONE);
+                var _ = leader().transfer(NodeId.NONE);
             }
             case 9 -> {
-                var unused = server.takeSnapshot();
+                var _ = server.takeSnapshot();
             }
             case 10, 11 -> read(server);
             case 12 -> read(leader());
@@ -100,25 +100,24 @@ final class TracedRun {
     }
 
     private static void read(SimServer server) {
-        var unused = server.read(text("x"), Consistency.LINEARIZABLE);
+        var _ = server.read(text("x"), Consistency.LINEARIZABLE);
     }
 
     private void submit() {
         for (int i = random.nextInt(1, 4); i > 0; i--) {
-            var unused = leader().submit(text("command " + commands++));
+            var _ = leader().submit(text("command " + commands++));
         }
     }
 
     private void change() {
         NodeId id = any().id();
-        ConfigurationChange.Step step =
-                switch (random.nextInt(4)) {
-                    case 0 -> new ConfigurationChange.Remove(id);
-                    case 1 -> new ConfigurationChange.Demote(id);
-                    case 2 -> new ConfigurationChange.Promote(id);
-                    default -> new ConfigurationChange.Add(id, id.value(), true);
-                };
-        var unused = leader().change(ConfigurationChange.of(step));
+        ConfigurationChange.Step step = switch (random.nextInt(4)) {
+            case 0 -> new ConfigurationChange.Remove(id);
+            case 1 -> new ConfigurationChange.Demote(id);
+            case 2 -> new ConfigurationChange.Promote(id);
+            default -> new ConfigurationChange.Add(id, id.value(), true);
+        };
+        var _ = leader().change(ConfigurationChange.of(step));
     }
 
     private static ByteBuffer text(String text) {

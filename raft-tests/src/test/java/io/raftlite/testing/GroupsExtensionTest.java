@@ -88,7 +88,7 @@ class GroupsExtensionTest {
     void the_failure_of_a_test_says_why_a_group_has_halted() {
         cluster.create("halting", "queue", "B");
         RaftNode group = cluster.node("B").find("halting").orElseThrow();
-        var unused = group.submit(new SqliteVisibilityQueue().commands().encode(new VisibilityQueue.Add()));
+        var _ = group.submit(new SqliteVisibilityQueue().commands().encode(new VisibilityQueue.Add()));
         assertThat(group.stopped()).failsWithin(WAIT);
 
         assertThatThrownBy(() -> cluster.handleTestExecutionException(null, new AssertionError("timeout")))

@@ -60,9 +60,12 @@ class ClusterPageBrowserTest {
                 .header("Authorization", "Bearer " + token)
                 .PUT(HttpRequest.BodyPublishers.ofString("{\"on\":[" + on.replaceAll("\\w", "\"$0\"") + "]}"))
                 .build();
-        await(group).atMost(RunningProcess.LIMIT).ignoreExceptions().untilAsserted(() -> assertThat(
-                        http.send(request, HttpResponse.BodyHandlers.ofString()).body())
-                .contains("\"done\":true"));
+        await(group)
+                .atMost(RunningProcess.LIMIT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(http.send(request, HttpResponse.BodyHandlers.ofString())
+                                .body())
+                        .contains("\"done\":true"));
     }
 
     private void signIn(Page page) {

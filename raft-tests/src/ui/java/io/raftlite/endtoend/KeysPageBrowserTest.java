@@ -481,9 +481,10 @@ class KeysPageBrowserTest {
                         line("writer", TokenRole.WRITE, "app/", writer)));
         hasTokens = true;
         start("--groups", "--tokens", tokens.toString());
-        await().atMost(RunningProcess.LIMIT).untilAsserted(() -> assertThat(
-                        send("PUT", "groups/orders", "{\"on\":[\"A\"]}").toString())
-                .contains("\"done\":true"));
+        await().atMost(RunningProcess.LIMIT)
+                .untilAsserted(() -> assertThat(
+                                send("PUT", "groups/orders", "{\"on\":[\"A\"]}").toString())
+                        .contains("\"done\":true"));
         store += "/groups/orders";
         await().atMost(RunningProcess.LIMIT).untilAsserted(() -> put("app/x", "1"));
         put("other", "2");

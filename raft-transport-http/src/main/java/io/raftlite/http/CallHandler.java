@@ -73,7 +73,7 @@ public final class CallHandler implements HttpHandler {
     private Optional<Refusal> start(
             NodeId from, ByteBuffer call, ByteBudget.Share result, Consumer<ByteBuffer> respond, Runnable release) {
         try {
-            var unused = callee.take(from, call, result).thenAccept(respond);
+            var _ = callee.take(from, call, result).thenAccept(respond);
             return Optional.empty();
         } catch (IllegalArgumentException malformed) {
             release.run();

@@ -44,7 +44,7 @@ final class CallLimiter {
     /** Starts a call now, or when a slot is free for it. */
     void acquire(Slot slot) {
         synchronized (this) {
-            Node node = nodes.computeIfAbsent(slot.node, unused -> new Node(new LinkedHashSet<>(), new HashSet<>()));
+            Node node = nodes.computeIfAbsent(slot.node, _ -> new Node(new LinkedHashSet<>(), new HashSet<>()));
             if (!node.take(slot)) {
                 node.waiting.add(slot);
                 return;

@@ -136,7 +136,7 @@ public final class HttpMemberTransport implements MemberTransport {
 
     private HttpHandler connect(ReplicaDriver member, URI own) {
         transport.addresses(own, Map.of());
-        var unused = transport
+        var _ = transport
                 .copied()
                 .thenAccept(reason -> member.report(replica -> {
                     throw new IllegalStateException(reason);

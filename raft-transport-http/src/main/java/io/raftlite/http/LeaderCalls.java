@@ -50,7 +50,7 @@ public final class LeaderCalls {
         timer = nodeTimer;
         synchronized (open) {
             boolean isWatched = open.containsKey(leader);
-            open.computeIfAbsent(leader, unused -> new LinkedHashMap<>()).put(call, cancel);
+            open.computeIfAbsent(leader, _ -> new LinkedHashMap<>()).put(call, cancel);
             if (isWatched) {
                 return;
             }
@@ -78,7 +78,7 @@ public final class LeaderCalls {
 
     /** Monitors a leader as long as calls to it are in flight; all calls to a node share one future. */
     private void onLeadership(NodeId leader, CompletableFuture<Boolean> watched) {
-        var unused = watched.thenAccept(isDeposed -> {
+        var _ = watched.thenAccept(isDeposed -> {
             if (isDeposed) {
                 timer.accept(grace.toNanos(), () -> cancelCalls(leader));
             } else if (isOpen(leader)) {

@@ -54,7 +54,7 @@ final class PeerCall implements OutboundCall {
 
     @Override
     public void onEnd(Runnable task) {
-        var unused = result.whenComplete((bytes, failure) -> task.run());
+        var _ = result.whenComplete((bytes, failure) -> task.run());
     }
 
     @Override

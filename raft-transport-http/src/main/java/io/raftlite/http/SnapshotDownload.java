@@ -132,9 +132,10 @@ final class SnapshotDownload {
     /** Ends a download that does not run, and reports that to its listener. */
     void abort() {
         cancel();
-        var unused = run();
+        var _ = run();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void continueFormer() throws GiveUpException {
         SnapshotDownload former = before;
         before = null;
@@ -176,7 +177,7 @@ final class SnapshotDownload {
             if ((isPreparing || sink.receivedBytes() == 0 || outageAttempts >= MAX_FAILED_ATTEMPTS) && !isCanceled()) {
                 return OptionalLong.of(jittered);
             }
-            var unused = canceled.await(jittered, TimeUnit.NANOSECONDS);
+            var _ = canceled.await(jittered, TimeUnit.NANOSECONDS);
         }
         throw new GiveUpException("canceled");
     }

@@ -100,6 +100,7 @@ public final class SnapshotHandler implements HttpHandler {
         return index > EntryId.MAX || term > EntryId.MAX ? Optional.empty() : Optional.of(new EntryId(index, term));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void transfer(HttpServerExchange exchange, WireHeaders headers, EntryId last) {
         NodeId to = headers.envelope().from();
         HttpServerExchange before = transfers.put(to, exchange);

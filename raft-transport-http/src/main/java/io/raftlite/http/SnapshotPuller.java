@@ -157,7 +157,7 @@ public final class SnapshotPuller implements AutoCloseable {
 
     private synchronized void resume() {
         if (!waiting.isEmpty()) {
-            var unused = schedule();
+            var _ = schedule();
         }
     }
 

@@ -58,8 +58,9 @@ class BodyReaderTest {
         BodyReader reader = new BodyReader(exchange, MAX_BYTES, share, new BodyReader.Sink() {
             @Override
             public void body(byte[] body) {
-                exchange.dispatch(SameThreadExecutor.INSTANCE, () -> exchange.getResponseSender()
-                        .send(ByteBuffer.wrap(body)));
+                exchange.dispatch(
+                        SameThreadExecutor.INSTANCE,
+                        () -> exchange.getResponseSender().send(ByteBuffer.wrap(body)));
             }
 
             @Override

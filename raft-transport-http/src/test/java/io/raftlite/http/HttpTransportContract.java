@@ -344,9 +344,11 @@ abstract class HttpTransportContract {
         a.end();
         b.end();
 
-        Await.until("no thread of the transports is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("raft-http")
-                        || thread.getName().startsWith("OkHttp http:")));
+        Await.until(
+                "no thread of the transports is left",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("raft-http")
+                                || thread.getName().startsWith("OkHttp http:")));
         a.send(heartbeat(a, b, 200));
         assertThat(a.received).isEmpty();
     }

@@ -122,8 +122,9 @@ class MovedPeerTest {
         });
 
         after.send(preVoteRequest(after, a, 4));
-        Await.until("it is heard", () -> a.received.stream()
-                .anyMatch(message -> message.envelope().nonce() == 4));
+        Await.until(
+                "it is heard",
+                () -> a.received.stream().anyMatch(message -> message.envelope().nonce() == 4));
         assertThat(after.transport().copied()).isNotDone();
     }
 

@@ -135,7 +135,7 @@ class PeerCallsTest {
         // One group alone cannot take all slots.
         for (int i = 0; i < CallLimiter.MAX_PER_NODE; i++) {
             PeerCalls group = caller.transport().calls(TIMEOUT, results, LeaderCallsTest.neverDeposed());
-            var unused = group.call(called.id(), bytes("slow"));
+            var _ = group.call(called.id(), bytes("slow"));
         }
         PeerCalls others =
                 caller.transport().calls(TIMEOUT, results, new LeaderCalls(leader -> isLeaderOver, Duration.ZERO));

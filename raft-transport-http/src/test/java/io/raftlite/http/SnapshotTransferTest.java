@@ -367,8 +367,9 @@ class SnapshotTransferTest {
         assertThat(rest.headers().firstValue("Content-Length")).contains("10");
         assertThat(rest.headers().firstValue("ETag")).contains("\"tag-1\"");
 
-        HttpResponse<String> others = asPeer("/snapshot/900-2", request -> request.setHeader("Range", "bytes=90-")
-                .setHeader("If-Range", "\"tag-2\""));
+        HttpResponse<String> others = asPeer(
+                "/snapshot/900-2",
+                request -> request.setHeader("Range", "bytes=90-").setHeader("If-Range", "\"tag-2\""));
         assertThat(others.statusCode()).isEqualTo(200);
         assertThat(others.headers().firstValue("Content-Length")).contains("100");
 

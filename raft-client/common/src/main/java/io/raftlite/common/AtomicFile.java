@@ -51,7 +51,7 @@ public final class AtomicFile {
     public static void replace(Path file, Path temporary, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         ContentWriter writer =
-                (empty, unused) -> DirectMemory.write(Channels.newOutputStream(empty), bytes, 0, bytes.length);
+                (empty, _) -> DirectMemory.write(Channels.newOutputStream(empty), bytes, 0, bytes.length);
         writeAndRename(temporary, file.toAbsolutePath(), writer, true);
     }
 

@@ -140,7 +140,7 @@ public final class BoundedJson extends JsonReader {
             case BEGIN_OBJECT -> {
                 beginObject();
                 while (hasNext()) {
-                    var unused = nextName();
+                    var _ = nextName();
                     skipValue();
                 }
                 endObject();

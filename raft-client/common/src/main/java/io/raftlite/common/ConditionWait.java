@@ -63,14 +63,14 @@ public final class ConditionWait<A> {
     /** Returns the first result that meets the condition, or the latest one at the timeout. Canceling the future ends the wait. */
     public static <A> CompletableFuture<A> begin(Source<A> source, Predicate<A> condition, Duration timeout) {
         ConditionWait<A> wait = new ConditionWait<>(source, condition, timeout);
-        var unused = wait.result.whenComplete((last, failure) -> wait.cancelPoll());
+        var _ = wait.result.whenComplete((last, failure) -> wait.cancelPoll());
         wait.step(wait::read);
         return wait.result;
     }
 
     /** Returns {@code outer}, and cancels {@code inner} when that ends: a future does not cancel the one that it depends on. */
     public static <T> CompletableFuture<T> canceling(Future<?> inner, CompletableFuture<T> outer) {
-        var unused = outer.whenComplete((value, failure) -> inner.cancel(false));
+        var _ = outer.whenComplete((value, failure) -> inner.cancel(false));
         return outer;
     }
 
@@ -95,7 +95,7 @@ public final class ConditionWait<A> {
     }
 
     private void read() {
-        var unused = source.read().whenComplete((found, failure) -> {
+        var _ = source.read().whenComplete((found, failure) -> {
             if (failure == null) {
                 step(() -> test(found, true));
             } else {
@@ -122,7 +122,7 @@ public final class ConditionWait<A> {
         if (result.isDone()) {
             cancelPoll();
         }
-        var unused = poll.whenComplete((found, failure) -> step(() -> {
+        var _ = poll.whenComplete((found, failure) -> step(() -> {
             if (failure == null) {
                 boolean hasWaited = System.nanoTime() - sentNanos >= PAUSE.toNanos();
                 test(found, hasWaited || source.index(found) > source.index(last));

@@ -17,7 +17,7 @@ public final class ExitOrder {
     public static void addClient(CompletableFuture<Void> closed) {
         Object key = new Object();
         OPEN_CLIENTS.put(key, closed);
-        var unused = closed.whenComplete((nothing, failure) -> OPEN_CLIENTS.remove(key));
+        var _ = closed.whenComplete((nothing, failure) -> OPEN_CLIENTS.remove(key));
     }
 
     /** Blocks until the registered clients are closed. Call it only in a shutdown hook. */

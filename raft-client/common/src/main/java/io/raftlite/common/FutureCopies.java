@@ -40,8 +40,8 @@ public final class FutureCopies<T> {
     /** Creates copies that complete on the thread that completes the source. */
     public FutureCopies(CompletableFuture<T> source) {
         this(source, (done, copy) -> {
-            var unused = done.copy().whenComplete((value, failure) -> {
-                var unusedOutcome = failure == null ? copy.complete(value) : copy.completeExceptionally(failure);
+            var _ = done.copy().whenComplete((value, failure) -> {
+                var _ = failure == null ? copy.complete(value) : copy.completeExceptionally(failure);
             });
         });
     }
@@ -49,7 +49,7 @@ public final class FutureCopies<T> {
     /** @param relay passes the outcome of the completed source to a copy */
     public FutureCopies(CompletableFuture<T> source, BiConsumer<CompletableFuture<T>, CompletableFuture<T>> relay) {
         this.source = source;
-        var unused = source.whenComplete((value, failure) -> takeAll().forEach(copy -> relay.accept(source, copy)));
+        var _ = source.whenComplete((value, failure) -> takeAll().forEach(copy -> relay.accept(source, copy)));
     }
 
     /** Returns a copy. Completing or canceling it affects no other. */

@@ -24,10 +24,12 @@ public final class Invisible {
 
     /** Returns equivalent JSON. */
     public static String inJson(String json) {
-        return BUT_LAYOUT.matcher(json).replaceAll(found -> found.group()
-                .chars()
-                .mapToObj(unit -> String.format(Locale.ROOT, "\\\\u%04x", unit))
-                .collect(Collectors.joining()));
+        return BUT_LAYOUT
+                .matcher(json)
+                .replaceAll(found -> found.group()
+                        .chars()
+                        .mapToObj(unit -> String.format(Locale.ROOT, "\\\\u%04x", unit))
+                        .collect(Collectors.joining()));
     }
 
     private static String escape(Pattern characters, String text) {

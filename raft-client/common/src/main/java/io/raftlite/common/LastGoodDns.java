@@ -132,7 +132,7 @@ public final class LastGoodDns {
     /** Starts a lookup in the background, unless one is in flight. */
     public void refresh(String host) {
         try {
-            var unused = begin(host);
+            var _ = begin(host);
         } catch (OutOfMemoryError noThread) {
             // The caller repeats this regularly.
         }

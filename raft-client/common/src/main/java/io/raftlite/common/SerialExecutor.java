@@ -94,7 +94,7 @@ public final class SerialExecutor implements Executor {
     private synchronized @Nullable Runnable next(long endNanos) {
         thread = Thread.currentThread();
         // Clear an interrupt that the last task has left: it would close the file channels of the next one.
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         // After close, ignore the time slice: the pool may have no thread left to resume on.
         return isClosed || System.nanoTime() - endNanos < 0 ? tasks.poll() : null;
     }
@@ -129,6 +129,7 @@ public final class SerialExecutor implements Executor {
      * Refuses new tasks, and waits for the queued ones, unless one of them calls this. After {@code limit} it interrupts the
      * running task, and drops the others.
      */
+    @SuppressWarnings("ReferenceEquality")
     public synchronized void close(Duration limit) throws InterruptedException {
         isClosed = true;
         long endNanos = System.nanoTime() + limit.toNanos();

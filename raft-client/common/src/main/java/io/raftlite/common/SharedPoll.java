@@ -149,7 +149,7 @@ public final class SharedPoll<A> {
             // The poll in flight would not report a change before its own index.
             return read(waiter.query);
         }
-        var unused = waiter.result.whenComplete((found, failure) -> leave(waiter));
+        var _ = waiter.result.whenComplete((found, failure) -> leave(waiter));
         if (open == null) {
             pollIfNone();
         } else if (waiter.index() > open.index && System.nanoTime() - open.sentNanos > RESPONSE_NANOS) {
@@ -217,8 +217,8 @@ public final class SharedPoll<A> {
     }
 
     private static <A> void relay(CompletableFuture<A> from, CompletableFuture<A> to) {
-        var unused = from.whenComplete((found, failure) -> {
-            var unusedOutcome = failure == null ? to.complete(found) : to.completeExceptionally(failure);
+        var _ = from.whenComplete((found, failure) -> {
+            var _ = failure == null ? to.complete(found) : to.completeExceptionally(failure);
         });
     }
 
@@ -241,8 +241,8 @@ public final class SharedPoll<A> {
         setTimer(firstDeadlineNanos);
         Duration wait = Duration.ofNanos(Math.max(0, own.endNanos - own.sentNanos));
         CompletableFuture<A> request = started(() -> group.poll(oldest.query, oldest.last, wait));
-        var unused = request.whenComplete((found, failure) -> ended(own, oldest.query, found, failure));
-        var unusedEnd = ConditionWait.canceling(request, own.ended);
+        var _ = request.whenComplete((found, failure) -> ended(own, oldest.query, found, failure));
+        var _ = ConditionWait.canceling(request, own.ended);
     }
 
     private static <A> CompletableFuture<A> started(Supplier<CompletableFuture<A>> request) {

@@ -49,12 +49,12 @@ public final class Timer {
 
     /** Runs a task on the timer's thread after a delay, and logs its failure. */
     public void after(long nanos, Runnable task) {
-        var unused = schedule(Duration.ofNanos(nanos), () -> runSafely(task));
+        var _ = schedule(Duration.ofNanos(nanos), () -> runSafely(task));
     }
 
     /** Passes a task to {@code executor} after a delay. */
     public void after(Duration pause, Executor executor, Runnable task) {
-        var unused = schedule(pause, () -> executor.execute(task));
+        var _ = schedule(pause, () -> executor.execute(task));
     }
 
     /** Runs a task on the timer's thread after a delay, unless the returned future is canceled. */
@@ -95,7 +95,7 @@ public final class Timer {
 
     private <T> CompletableFuture<T> unlessDone(CompletableFuture<T> open, Duration limit, Runnable task) {
         Future<?> end = schedule(limit, task);
-        var unused = open.whenComplete((known, failure) -> end.cancel(false));
+        var _ = open.whenComplete((known, failure) -> end.cancel(false));
         return open;
     }
 

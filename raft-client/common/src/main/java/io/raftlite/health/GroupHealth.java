@@ -116,7 +116,8 @@ public record GroupHealth(List<Member> members) {
 
     /** Returns how many more voters may fail. It is negative only if too few take part: a group that stalls everywhere has a quorum. */
     public int tolerates() {
-        return Math.min(spare(Member::takesPart), Math.max(0, spare(member -> member.state()
-                .isReliable())));
+        return Math.min(
+                spare(Member::takesPart),
+                Math.max(0, spare(member -> member.state().isReliable())));
     }
 }

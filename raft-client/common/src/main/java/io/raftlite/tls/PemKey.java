@@ -9,7 +9,6 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
@@ -35,7 +34,6 @@ final class PemKey {
 
     /** Reads the first key of the file, which must have the same algorithm as the public key. */
     PrivateKey read(PublicKey publicKey) throws IOException {
-        KeyAlgorithms.requireAny(file.path(), List.of(publicKey));
         for (PemFile.Block block : file.blocks()) {
             if (block.label().endsWith("PRIVATE KEY")) {
                 try {

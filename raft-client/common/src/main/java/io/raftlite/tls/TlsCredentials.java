@@ -73,9 +73,6 @@ record TlsCredentials(SSLContext context, X509ExtendedTrustManager trust, List<X
         if (authorities.isPresent()) {
             store = store();
             List<X509Certificate> all = PemFile.read(authorities.get()).certificates();
-            KeyAlgorithms.requireAny(
-                    authorities.get(),
-                    all.stream().map(X509Certificate::getPublicKey).toList());
             for (X509Certificate ca : all) {
                 store.setCertificateEntry("authority-" + store.size(), ca);
             }

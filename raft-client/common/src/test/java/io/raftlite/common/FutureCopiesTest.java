@@ -23,7 +23,7 @@ class FutureCopiesTest {
     @Test
     void dropped_and_canceled_copies_are_freed() {
         CompletableFuture<String> copy = copies.copy();
-        var unused = copy.thenRun(() -> {});
+        var _ = copy.thenRun(() -> {});
         copy.cancel(false);
         List<WeakReference<?>> gone = List.of(new WeakReference<>(copy), new WeakReference<>(copies.copy()));
         copy = null;
@@ -38,6 +38,7 @@ class FutureCopiesTest {
     }
 
     @Test
+    @SuppressWarnings("DistinctVarargsChecker")
     void copies_that_are_held_or_have_callbacks_complete() {
         CompletableFuture<String> held = copies.copy();
         CompletableFuture<String> old = copies.copy();

@@ -112,7 +112,7 @@ class SharedPollTest {
 
     @Test
     void a_wait_that_is_older_than_the_poll_misses_no_change() {
-        var unused = source(1).poll(5L, Duration.ofHours(1));
+        var _ = source(1).poll(5L, Duration.ofHours(1));
         group.state = 5;
 
         CompletableFuture<Long> older = source(2).poll(4L, Duration.ofHours(1));
@@ -124,7 +124,7 @@ class SharedPollTest {
 
     @Test
     void a_lone_wait_ends_with_its_poll_and_a_shorter_one_beside_it_with_a_read() {
-        var unused = source(1).poll(1L, Duration.ofSeconds(15));
+        var _ = source(1).poll(1L, Duration.ofSeconds(15));
         assertThat(group.polledWait).isLessThanOrEqualTo(Duration.ofSeconds(15));
         assertThat(group.timers).isEmpty();
         CompletableFuture<Long> shorter = source(2).poll(1L, Duration.ofSeconds(1));
@@ -139,7 +139,7 @@ class SharedPollTest {
     @Test
     void timers_do_not_grow_with_waits_and_changes() {
         for (int query = 0; query < 100; query++) {
-            var unused = ConditionWait.begin(source(query), state -> false, Duration.ofSeconds(10 + query));
+            var _ = ConditionWait.begin(source(query), state -> false, Duration.ofSeconds(10 + query));
         }
         group.serveReads();
 
@@ -156,7 +156,7 @@ class SharedPollTest {
         group.state = 2;
 
         Awaitility.await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
-            var unused = source(2).poll(2L, Duration.ofHours(1));
+            var _ = source(2).poll(2L, Duration.ofHours(1));
             group.serveReads();
             return early.isDone();
         });

@@ -53,7 +53,7 @@ public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> key
         HashingSink hash = HashingSink.sha256(Okio.blackhole());
         try (BufferedSource content = Okio.buffer(Okio.source(BackupFormat.content(file)));
                 BufferedSink out = Okio.buffer(hash)) {
-            var unused = StoreBackup.readMagic(content.inputStream());
+            var _ = StoreBackup.readMagic(content.inputStream());
             for (long keys = content.readLong(); keys > 0; keys--) {
                 for (int keyOrValue = 0; keyOrValue < 2; keyOrValue++) {
                     int length = content.readInt();

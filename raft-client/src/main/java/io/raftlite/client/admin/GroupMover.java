@@ -125,7 +125,7 @@ public final class GroupMover {
                 move.group(), one.groupId, move.from().id(), move.to().id());
         CompletableFuture<Boolean> isDone =
                 cluster.send(request, Deadline.in(cluster.timeout())).thenApply(GroupMover::isDone);
-        var unused = isDone.whenComplete((result, failure) -> responses.add(new Response(one, isDone)));
+        var _ = isDone.whenComplete((result, failure) -> responses.add(new Response(one, isDone)));
     }
 
     private static boolean isDone(NodeResponse response) {

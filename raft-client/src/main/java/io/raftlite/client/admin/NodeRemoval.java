@@ -211,10 +211,11 @@ public final class NodeRemoval {
             throw new Refused(
                     old + " is no member of any group; nothing was done", ErrorCodes.INVALID_CHANGE, SEE_MEMBERS);
         }
-        if (groups.stream().filter(Group::isCatalog).anyMatch(catalog -> Stream.of(
-                        find(catalog, old), at(catalog, address))
-                .flatMap(Optional::stream)
-                .anyMatch(catalog.standbys()::contains))) {
+        if (groups.stream()
+                .filter(Group::isCatalog)
+                .anyMatch(catalog -> Stream.of(find(catalog, old), at(catalog, address))
+                        .flatMap(Optional::stream)
+                        .anyMatch(catalog.standbys()::contains))) {
             throw new Refused(
                     "a standby neither replaces a node, nor is replaced; nothing was done",
                     ErrorCodes.INVALID_CHANGE,
@@ -322,9 +323,11 @@ public final class NodeRemoval {
                                     .map(node -> node.id() + " at " + node.url())
                                     .collect(Collectors.joining(", ")));
         }
-        return nodes.values().stream().findFirst().or(() -> groups.stream()
-                .flatMap(group -> find(group, old).stream())
-                .findFirst());
+        return nodes.values().stream()
+                .findFirst()
+                .or(() -> groups.stream()
+                        .flatMap(group -> find(group, old).stream())
+                        .findFirst());
     }
 
     private void inEachGroup(Evacuation evacuation, Step step) throws InterruptedException {

@@ -97,17 +97,14 @@ public record PlacementRequests(OverviewResponse overview) {
 
     private MovePlan.Skipped describe(Plan.Skipped skipped) {
         String nodes = skipped.awaited().stream().map(id -> node(id).name()).collect(Collectors.joining(", "));
-        String reason =
-                switch (skipped.reason()) {
-                    case NO_QUORUM -> "it has no quorum without " + nodes;
-                    case VOTER_DOWN -> "it is down or halted at " + nodes;
-                    case MOVE_STUCK ->
-                        "it is moving to " + nodes + ", which is down, has halted, or has left the cluster";
-                    case MOVE_HELD -> "its move from " + nodes + " would cost a voter; doctor says how to end it";
-                    case TARGET_DOWN -> "the nodes that could take it are down: " + nodes;
-                    case TARGET_FULL ->
-                        "the nodes that could take it lack disk space, or have too many groups: " + nodes;
-                };
+        String reason = switch (skipped.reason()) {
+            case NO_QUORUM -> "it has no quorum without " + nodes;
+            case VOTER_DOWN -> "it is down or halted at " + nodes;
+            case MOVE_STUCK -> "it is moving to " + nodes + ", which is down, has halted, or has left the cluster";
+            case MOVE_HELD -> "its move from " + nodes + " would cost a voter; doctor says how to end it";
+            case TARGET_DOWN -> "the nodes that could take it are down: " + nodes;
+            case TARGET_FULL -> "the nodes that could take it lack disk space, or have too many groups: " + nodes;
+        };
         String code = skipped.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
         return new MovePlan.Skipped(skipped.group().name(), code, reason);
     }

@@ -173,7 +173,7 @@ public final class RestorePlanner {
         return hasData
                 ? List.of()
                 : clusters.stream()
-                        .max(Comparator.comparing(cluster -> cluster.groups().size()))
+                        .max(Comparator.comparingInt(cluster -> cluster.groups().size()))
                         .stream()
                         .toList();
     }

@@ -78,7 +78,7 @@ public final class StatusCollector {
             return false;
         }
         try {
-            var unused = cluster.call(ClientRequest.get(ApiRoute.STATUS));
+            var _ = cluster.call(ClientRequest.get(ApiRoute.STATUS));
         } catch (Refused refusal) {
             if (!refusal.code().equals(ErrorCodes.GROUP_REQUIRED)) {
                 throw refusal;

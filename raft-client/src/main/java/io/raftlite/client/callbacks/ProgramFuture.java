@@ -43,7 +43,7 @@ public final class ProgramFuture<T> extends CompletableFuture<T> {
     public <A> void completeAfter(CompletableFuture<A> own, BiConsumer<A, @Nullable Throwable> complete) {
         // A call that is refused at once has failed when it returns. It has no callback yet.
         boolean isImmediate = own.isDone();
-        var unused = own.whenComplete((value, failure) -> {
+        var _ = own.whenComplete((value, failure) -> {
             completion.set(() -> complete.accept(value, failure));
             if (isImmediate) {
                 finishOnExecutor();

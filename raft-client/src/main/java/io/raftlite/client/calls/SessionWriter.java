@@ -128,8 +128,7 @@ final class SessionWriter extends BoundedSendQueue {
                 && !ofVersions.get().isSameCluster(session.incarnation().disks())) {
             return () -> fail(
                     List.of(write),
-                    unused ->
-                            new Refused("the session is of another cluster; nothing was done", OTHER_INCARNATION, ""));
+                    _ -> new Refused("the session is of another cluster; nothing was done", OTHER_INCARNATION, ""));
         }
         SessionWindow.Position position = sessions.number(session);
         Numbered next = new Numbered(write, session, position.sequence(), now);
@@ -143,7 +142,7 @@ final class SessionWriter extends BoundedSendQueue {
     private void open() {
         Deadline deadline = lastDeadline().orElseGet(() -> Deadline.in(timeout));
         KnownIncarnation incarnation = new KnownIncarnation();
-        var unused = sender.send(ClientRequest.register().of(incarnation), deadline)
+        var _ = sender.send(ClientRequest.register().of(incarnation), deadline)
                 .whenComplete((response, failure) -> opened(incarnation, response, failure));
     }
 
@@ -258,7 +257,7 @@ final class SessionWriter extends BoundedSendQueue {
 
     /** The request names the incarnation of the other sessions, so another cluster refuses it. */
     private void openFurther(KnownIncarnation incarnation) {
-        var unused = sender.send(ClientRequest.register().of(incarnation), Deadline.in(timeout))
+        var _ = sender.send(ClientRequest.register().of(incarnation), Deadline.in(timeout))
                 .whenComplete((response, failure) -> openedFurther(incarnation, sessionId(response), failure));
     }
 

@@ -139,12 +139,13 @@ final class BackupCommand extends Subcommand {
         SortedMap<String, Failure> failures = failures(plan);
         boolean hasBadFile = !failures.isEmpty();
         List<String> outdated = new ArrayList<>();
-        plan.choices().forEach((group, choice) -> ageProblem(choice.item(), now).ifPresent(problem -> {
-            String file = choice.item().file().toString();
-            failed.add(group);
-            failures.putIfAbsent(group, new Failure(ExitCode.NEGATIVE_RESULT, file, problem));
-            outdated.add((group.isEmpty() ? "" : group + ": ") + "error: " + file + ": " + problem);
-        }));
+        plan.choices()
+                .forEach((group, choice) -> ageProblem(choice.item(), now).ifPresent(problem -> {
+                    String file = choice.item().file().toString();
+                    failed.add(group);
+                    failures.putIfAbsent(group, new Failure(ExitCode.NEGATIVE_RESULT, file, problem));
+                    outdated.add((group.isEmpty() ? "" : group + ": ") + "error: " + file + ": " + problem);
+                }));
         plan.choices().forEach((group, choice) -> {
             BackupSet.Item item = choice.item();
             if (context.isJson() ? !failures.containsKey(group) : !failed.contains(group)) {

@@ -139,7 +139,7 @@ final class ChildProcess {
 
     static void removeHook(Thread hook) {
         try {
-            boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+            var _ = Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException isShuttingDown) {
             // The JVM is running the hook already, and it has nothing left to do.
         }
@@ -159,7 +159,7 @@ final class ChildProcess {
         try {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
             while (all.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() < deadline) {
-                boolean unused = running.waitFor(10, TimeUnit.MILLISECONDS);
+                var _ = running.waitFor(10, TimeUnit.MILLISECONDS);
                 if (!running.isAlive()) {
                     TimeUnit.MILLISECONDS.sleep(10);
                 }

@@ -72,21 +72,11 @@ public final class ClientProgram {
         return exitCode == ExitCode.DONE ? ExitCode.OUTCOME_UNKNOWN : exitCode;
     }
 
-    /**
-     * Returns whether input and output are a terminal. Since Java 22, a console exists even without one;
-     * {@code isTerminal} is called by reflection, because Java 17 lacks it.
-     */
-    @SuppressWarnings("SystemConsoleNull")
+    /** Returns whether input and output are a terminal. */
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has no console without a terminal.
     private static boolean isInteractive() {
         Console console = System.console();
-        if (console == null) {
-            return false;
-        }
-        try {
-            return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException older) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     static int run(Terminal terminal) {

@@ -62,7 +62,7 @@ final class ElectCommand extends Subcommand {
 
     /** Warns if the cluster is unreachable or refuses. An election retries forever, so a wrong address or token would go unnoticed. */
     private void warnIfUnavailable(CommandContext context, CompletableFuture<Integer> end) {
-        var unused = context.client().scan(name + "/", "", 1).whenComplete((page, failure) -> {
+        var _ = context.client().scan(name + "/", "", 1).whenComplete((page, failure) -> {
             if ((failure instanceof Unavailable || failure instanceof Refused) && !end.isDone()) {
                 context.note("note: waits for the cluster: " + failure.getMessage());
             }

@@ -83,13 +83,13 @@ final class ExportCommand extends Subcommand {
     private int toStandardOutput(KeyExport export) throws IOException {
         Terminal terminal = root().terminal();
         if (!root().isRaw()) {
-            var unused = export.to(escaping(terminal.out()));
+            var _ = export.to(escaping(terminal.out()));
             return ExitCode.DONE;
         }
         StandardOutput out = new StandardOutput(terminal.bytes(), Path.of("/dev/stdout"));
         // In a pipe, the next program may draw its own progress on the same terminal.
         try (ProgressLine line = ProgressLine.of(terminal)) {
-            var unused = (out.isPipe() ? export : export.reportingTo(line)).to(out);
+            var _ = (out.isPipe() ? export : export.reportingTo(line)).to(out);
         } catch (IOException failure) {
             if (!out.isClosedByReader()) {
                 throw failure;

@@ -95,7 +95,7 @@ final class FastPath {
         long begunNanos = System.nanoTime();
         try {
             // Only commands of the store get here, so they pass either way. A wrong value is left to the full client.
-            boolean unused = Strict.isSetIn(terminal.environment());
+            var _ = Strict.isSetIn(terminal.environment());
             Map<String, String> variables =
                     given.isPresent() ? terminal.environment() : Contexts.chosen(terminal.environment(), null);
             if (hasOtherSettings(variables)) {

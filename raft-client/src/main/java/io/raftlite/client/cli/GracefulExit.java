@@ -30,7 +30,7 @@ final class GracefulExit implements AutoCloseable {
         isShuttingDown = true;
         stop.run();
         try {
-            boolean unused = closed.await(MAX_SECONDS, TimeUnit.SECONDS);
+            var _ = closed.await(MAX_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }

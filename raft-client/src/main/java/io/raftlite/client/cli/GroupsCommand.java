@@ -321,7 +321,7 @@ final class GroupsCommand extends Subcommand {
     }
 
     private static void requireName(String name) {
-        var unused = UsageException.checked(() -> Endpoint.requireGroup(name), "write it like orders");
+        var _ = UsageException.checked(() -> Endpoint.requireGroup(name), "write it like orders");
     }
 
     private static int report(CommandContext context, String name, boolean isDone, Wait wait, String done) {

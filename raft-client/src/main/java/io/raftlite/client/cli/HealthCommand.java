@@ -121,8 +121,9 @@ final class HealthCommand extends Subcommand {
         long index = committed.computeIfAbsent(group, first -> StatusView.commitIndex(status));
         try {
             // Nodes that were removed may still run.
-            return client.admin().members().all().stream().allMatch(member -> status.nodes().stream()
-                    .anyMatch(node -> node.id().equals(member.id()) && hasCaughtUp(status, node, index)));
+            return client.admin().members().all().stream()
+                    .allMatch(member -> status.nodes().stream()
+                            .anyMatch(node -> node.id().equals(member.id()) && hasCaughtUp(status, node, index)));
         } catch (RaftClientException.Unavailable restarting) {
             return false;
         }

@@ -80,14 +80,13 @@ final class ImportCommand extends Subcommand {
 
     private static String describe(Omission omission) {
         String keys = DisplayText.count(omission.keys(), "key");
-        String what =
-                switch (omission.reason()) {
-                    case CONFLICT -> keys + " with another value in the store, which --overwrite replaces";
-                    case LEASE -> keys + " with a lease, which no client would renew";
-                    case BINARY_KEY -> keys + " with a binary name, here in base64";
-                    case TOO_LARGE -> keys + " too large for a transaction of 1 MiB";
-                    case FLAGS -> "only the flags of " + keys;
-                };
+        String what = switch (omission.reason()) {
+            case CONFLICT -> keys + " with another value in the store, which --overwrite replaces";
+            case LEASE -> keys + " with a lease, which no client would renew";
+            case BINARY_KEY -> keys + " with a binary name, here in base64";
+            case TOO_LARGE -> keys + " too large for a transaction of 1 MiB";
+            case FLAGS -> "only the flags of " + keys;
+        };
         return "left out: " + what + ": "
                 + omission.examples().stream().map(KeyLines::key).collect(Collectors.joining(", "))
                 + (omission.keys() > omission.examples().size() ? ", …" : "");

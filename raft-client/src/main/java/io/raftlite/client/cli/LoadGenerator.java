@@ -164,7 +164,7 @@ final class LoadGenerator {
         if (stopping) {
             return;
         }
-        var unused = send(random, System.nanoTime()).whenComplete((result, failure) -> {
+        var _ = send(random, System.nanoTime()).whenComplete((result, failure) -> {
             if (failure == null) {
                 loop(random);
             } else if (!stopping) {
@@ -184,7 +184,7 @@ final class LoadGenerator {
             while (!stopping && (due - System.nanoTime() > 0 || inFlight.get() >= workload.clients())) {
                 LockSupport.parkNanos(Math.max(20_000, due - System.nanoTime()));
             }
-            var unused = send(random, due);
+            var _ = send(random, due);
         }
     }
 

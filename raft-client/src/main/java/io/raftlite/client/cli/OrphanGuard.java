@@ -48,6 +48,7 @@ final class OrphanGuard implements AutoCloseable {
         """;
 
     /** The second taskkill is for Wine, which lacks the option for a whole tree. */
+    @SuppressWarnings("InlineFormatString")
     private static final String WINDOWS_SCRIPT =
             "set /p RAFT_ENDED= & if not defined RAFT_ENDED (taskkill /f /t /pid %1$s & taskkill /f /pid %1$s)";
 

@@ -92,17 +92,15 @@ final class RecoverCommand extends Subcommand {
                 group.outdated().stream().filter(node -> !lost.contains(node)).toList();
         String members = "; members " + list(group.members()) + part("; removes ", group.removed())
                 + part("; adds ", group.added());
-        String outcome =
-                switch (group.outcome()) {
-                    case KEPT -> "keeps its majority" + (group.note().isEmpty() ? ", and loses nothing" : "") + members;
-                    case RECOVERED ->
-                        "continues from the copy at " + group.source() + ", up to index " + group.lastIndex()
-                                + " of term " + group.lastTerm() + ", and loses any later entry" + members;
-                    case LOST ->
-                        "is LOST: no surviving member has its data" + part("; its members were ", group.removed());
-                    case BLOCKED -> "is NOT recovered";
-                    case DELETED -> "was deleted";
-                };
+        String outcome = switch (group.outcome()) {
+            case KEPT -> "keeps its majority" + (group.note().isEmpty() ? ", and loses nothing" : "") + members;
+            case RECOVERED ->
+                "continues from the copy at " + group.source() + ", up to index " + group.lastIndex() + " of term "
+                        + group.lastTerm() + ", and loses any later entry" + members;
+            case LOST -> "is LOST: no surviving member has its data" + part("; its members were ", group.removed());
+            case BLOCKED -> "is NOT recovered";
+            case DELETED -> "was deleted";
+        };
         return (group.group().isEmpty() ? "the cluster" : group.group()) + " " + outcome
                 + part("; outdated copy at ", outdated) + (group.note().isEmpty() ? "" : ": " + group.note());
     }
@@ -133,7 +131,7 @@ final class RecoverCommand extends Subcommand {
             steps.add("That gives it " + nodes.size() + " of " + former
                     + " members. If you can, start new nodes first, and add them to --on.");
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     private static String part(String label, List<String> nodes) {

@@ -56,12 +56,11 @@ final class Submitter {
     void noteSplitArgument(List<String> words) {
         BareCommand.splitArgument(words).map(DisplayText::shellQuoted).ifPresent(argument -> {
             String verb = BareCommand.firstWord(words.get(0)).toUpperCase(Locale.ROOT);
-            String advice =
-                    switch (verb) {
-                        case "DEL" -> "for one key with a space: raft-client del " + argument;
-                        case "INCR" -> "the key of a counter is one word";
-                        default -> "for a key or value with a space: " + TRANSACTION_USAGE;
-                    };
+            String advice = switch (verb) {
+                case "DEL" -> "for one key with a space: raft-client del " + argument;
+                case "INCR" -> "the key of a counter is one word";
+                default -> "for a key or value with a space: " + TRANSACTION_USAGE;
+            };
             context.note("note: " + verb + " takes " + argument + " as separate words; " + advice);
         });
     }

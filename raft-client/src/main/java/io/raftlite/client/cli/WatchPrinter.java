@@ -69,7 +69,7 @@ final class WatchPrinter {
     /** @param begin starts the watch, such as a method of {@link RaftClient} */
     int run(Function<Consumer<KeyChange>, Watch> begin) {
         // Another thread waits for the first keys, so that this one returns as soon as the output is closed.
-        var unused = CompletableFuture.supplyAsync(() -> begin.apply(this::changed))
+        var _ = CompletableFuture.supplyAsync(() -> begin.apply(this::changed))
                 .thenCompose(open -> {
                     watch = open;
                     noteRefusal(false);

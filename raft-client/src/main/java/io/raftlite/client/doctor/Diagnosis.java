@@ -36,8 +36,9 @@ final class Diagnosis {
         this.groupContext = groupContext;
         this.change = new MemberAdvice(groupContext
                 .map(GroupContext::group)
-                .or(() -> nodes.all().stream().findFirst().map(node -> Endpoint.groupPath(node.url())
-                        .replace(GroupPath.PREFIX, "")))
+                .or(() -> nodes.all().stream()
+                        .findFirst()
+                        .map(node -> Endpoint.groupPath(node.url()).replace(GroupPath.PREFIX, "")))
                 .orElse(""));
         if (!awaitingRestart.isEmpty()) {
             // These nodes look lost or foreign until then, and the advice for that would give up their data.

@@ -12,7 +12,7 @@ record GroupNodes(List<NodeState> all) {
     Optional<NodeState> leader() {
         return all.stream()
                 .filter(node -> node.role().equals(NodeRole.LEADER) && !node.isOutdated())
-                .max(Comparator.comparing(NodeState::reachable).thenComparing(NodeState::term));
+                .max(Comparator.comparing(NodeState::reachable).thenComparingLong(NodeState::term));
     }
 
     /** Returns how many entries that the leader has committed are not yet applied on a node; 0 without a leader. */

@@ -238,8 +238,9 @@ record GroupState(GroupNodes nodes, List<StatusReport> reports, List<Member> mem
 
     /** Returns how to repair a node with an old copy that it cannot replace while it runs; empty if it has none, or there is no leader. */
     Optional<Advice> replaceCopy(NodeState node) {
-        return source(node, reports).filter(StatusReport::isOutdated).flatMap(copy -> nodes.leader()
-                .map(leader -> MemberAdvice.replaceCopy(copy, leader.url())));
+        return source(node, reports)
+                .filter(StatusReport::isOutdated)
+                .flatMap(copy -> nodes.leader().map(leader -> MemberAdvice.replaceCopy(copy, leader.url())));
     }
 
     /** Returns the ids of the voters that cannot commit the repair of a node: that node, and those that are down or refused. */

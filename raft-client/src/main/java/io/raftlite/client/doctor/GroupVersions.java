@@ -123,6 +123,6 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
                     inForce + ", while every member knows version " + latest() + (isStore() ? STORE_LIMITS : ""),
                     isStore() ? Advice.of("raise it: ", upgrade) : Advice.of("once you trust this release, ", raise)));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 }

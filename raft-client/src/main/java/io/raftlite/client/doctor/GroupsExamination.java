@@ -190,9 +190,10 @@ public final class GroupsExamination {
 
     /** Returns whether a stored plan of a recovery calls a node lost. That node must not start with its data. */
     private boolean isGivenUp(NodeState node) {
-        return surveys.values().stream().anyMatch(survey -> RecoveryFindings.givenUpBy(
-                        survey.aggregator().awaitingRestart())
-                .contains(node.id()));
+        return surveys.values().stream()
+                .anyMatch(
+                        survey -> RecoveryFindings.givenUpBy(survey.aggregator().awaitingRestart())
+                                .contains(node.id()));
     }
 
     private void examineRunning(NodeState node, List<Replica> ofNode) {
@@ -296,8 +297,9 @@ public final class GroupsExamination {
 
     private List<String> lostIds() {
         return lost.stream()
-                .flatMap(url -> find(replicas.getOrDefault(url, List.of()), node -> !node.id()
-                                .isEmpty())
+                .flatMap(url -> find(
+                        replicas.getOrDefault(url, List.of()),
+                        node -> !node.id().isEmpty())
                         .stream())
                 .map(NodeState::id)
                 .toList();

@@ -181,13 +181,12 @@ final class NodeFindings {
     private void examineShortage(StatusReport report, StatusResponse.Shortage shortage) {
         String work = shortage.work();
         String missing = ((shortage.missingBytes() + (1 << 20) - 1) >> 20) + " MiB";
-        String what =
-                switch (work) {
-                    case "copy" -> "a copy of its database, which another member needs to catch up";
-                    case "download" -> "the snapshot that it needs to catch up";
-                    case "snapshot" -> "a snapshot, without which its log keeps growing";
-                    default -> "a " + work;
-                };
+        String what = switch (work) {
+            case "copy" -> "a copy of its database, which another member needs to catch up";
+            case "download" -> "the snapshot that it needs to catch up";
+            case "snapshot" -> "a snapshot, without which its log keeps growing";
+            default -> "a " + work;
+        };
         boolean isRepeated = List.of("copy", "download", "snapshot").contains(work);
         problem(
                 "the disk of " + report.name() + " lacks " + missing + " for " + what,
@@ -233,7 +232,7 @@ final class NodeFindings {
     private void compareClocks(List<StatusReport> reports) {
         List<Clock> clocks = reports.stream()
                 .flatMap(NodeFindings::clock)
-                .sorted(Comparator.comparing(Clock::aheadMillis))
+                .sorted(Comparator.comparingLong(Clock::aheadMillis))
                 .toList();
         for (Clock clock : clocks) {
             Clock middle = clocks.get(clocks.size() / 2);

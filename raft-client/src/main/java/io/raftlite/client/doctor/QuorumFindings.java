@@ -216,14 +216,13 @@ final class QuorumFindings {
         String start = down.stream().anyMatch(NodeState::isHalted) ? "restart " : "start ";
         Map<String, List<NodeState>> byAction = new LinkedHashMap<>();
         for (NodeState node : down) {
-            String action =
-                    switch (node.reason()) {
-                        case SUSPENDED -> "look at the processes of ";
-                        case NOT_OPENED -> "look at the log of ";
-                        case SLOW_DNS -> "check why DNS is slow for ";
-                        default -> start;
-                    };
-            byAction.computeIfAbsent(action, unused -> new ArrayList<>()).add(node);
+            String action = switch (node.reason()) {
+                case SUSPENDED -> "look at the processes of ";
+                case NOT_OPENED -> "look at the log of ";
+                case SLOW_DNS -> "check why DNS is slow for ";
+                default -> start;
+            };
+            byAction.computeIfAbsent(action, _ -> new ArrayList<>()).add(node);
         }
         return byAction.entrySet().stream()
                 .map(action -> action.getKey() + names(action.getValue()))

@@ -38,9 +38,11 @@ public final class StatusAggregator {
         overview.groups().stream()
                 .filter(known -> known.name().equals(group))
                 .flatMap(known -> known.replicas().stream())
-                .forEach(replica -> overview.node(replica.node()).ifPresent(node -> Endpoint.member(node.url())
-                        .map(url -> UnreachableReason.STOPPED.status(Endpoint.group(url, group), "no response"))
-                        .ifPresent(silent -> listed.add(silent.known(node.id(), node.name(), replica.voter())))));
+                .forEach(replica -> overview.node(replica.node())
+                        .ifPresent(node -> Endpoint.member(node.url())
+                                .map(url -> UnreachableReason.STOPPED.status(Endpoint.group(url, group), "no response"))
+                                .ifPresent(
+                                        silent -> listed.add(silent.known(node.id(), node.name(), replica.voter())))));
         return new StatusAggregator(asked, listed);
     }
 
@@ -64,7 +66,7 @@ public final class StatusAggregator {
         // A cluster that was recovered with a minority is the real one, even if more of the others run again.
         String cluster = all.stream()
                 .filter(report -> most.stream().anyMatch(old -> isLeftBehind(old, report)))
-                .max(Comparator.comparing(StatusReport::recoveries))
+                .max(Comparator.comparingLong(StatusReport::recoveries))
                 .map(StatusReport::clusterId)
                 .orElse(largest);
         this.reports = all.stream()
@@ -92,9 +94,9 @@ public final class StatusAggregator {
                 .filter(report -> !report.members().isEmpty() && !report.isOutdated())
                 .filter(report -> !report.isLeader() || !Split.isOverruled(report, reports))
                 .max(Comparator.comparing((StatusReport report) -> report.isLeader())
-                        .thenComparing(
+                        .thenComparingLong(
                                 report -> report.isLeader() ? report.status().term() : 0)
-                        .thenComparing(report -> report.response().configurationIndex()));
+                        .thenComparingLong(report -> report.response().configurationIndex()));
     }
 
     /** Removes default endpoints that neither respond nor belong to a member, because the user did not configure them. */

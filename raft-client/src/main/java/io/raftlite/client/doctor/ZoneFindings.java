@@ -101,7 +101,7 @@ public final class ZoneFindings {
         List<Finding> findings = new ArrayList<>();
         faults.forEach((fault, affected) -> findings.add(
                 Findings.of(true, "in " + names(affected) + ": " + fault.what, advice(fault.remedy, affected))));
-        return findings;
+        return List.copyOf(findings);
     }
 
     private static String names(List<Group> groups) {

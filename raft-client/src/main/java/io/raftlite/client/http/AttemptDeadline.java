@@ -52,7 +52,7 @@ public final class AttemptDeadline {
         if (mayAsk() && now - nextNanos() >= 0) {
             hasAsked = true;
             Deadline deadline = Deadline.in(Duration.ofNanos(dueNanos - now), now);
-            var unused = ask(node, deadline).thenAccept(response -> {
+            var _ = ask(node, deadline).thenAccept(response -> {
                 StatusResponse status = response.nodeStatus();
                 take(status);
                 askAll(others(response, status), deadline);
@@ -63,7 +63,7 @@ public final class AttemptDeadline {
 
     private void askAll(List<URI> addresses, Deadline deadline) {
         for (URI address : addresses) {
-            var unused = ask(address, deadline).thenAccept(response -> take(response.nodeStatus()));
+            var _ = ask(address, deadline).thenAccept(response -> take(response.nodeStatus()));
         }
     }
 

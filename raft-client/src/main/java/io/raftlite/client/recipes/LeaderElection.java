@@ -150,10 +150,10 @@ public final class LeaderElection implements AutoCloseable {
             place = RecipeAccess.get().takePlace(client, name, candidate, next, RecipeSupport.MAX_WAIT);
         } catch (RaftClientException refusal) {
             RecipeAccess.get().reportFailure(client, begunNanos, refusal);
-            var unused = next.closeAsync();
+            var _ = next.closeAsync();
             throw refusal;
         }
-        var unused = place.first().whenComplete((token, failure) -> {
+        var _ = place.first().whenComplete((token, failure) -> {
             if (failure == null) {
                 lead(next, token);
             } else {
@@ -256,7 +256,7 @@ public final class LeaderElection implements AutoCloseable {
             logger.warn("the task of the leader failed name={} token={}", name, token, failure);
         }
         // Clear the interrupt, which was meant for the task and must not abort the release of the lease.
-        boolean unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         // Release the lease before clearing the field leading, because close() joins that thread. A second close of the
         // lease does not wait, so the process could exit with the lease alive.
         RecipeAccess.get().leave(heldLease);

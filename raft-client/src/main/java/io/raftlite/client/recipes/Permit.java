@@ -158,7 +158,7 @@ public final class Permit implements AutoCloseable {
         } catch (InterruptedException interruption) {
             throw RecipeSupport.interrupted();
         } finally {
-            var unused = watch.thenAccept(Watch::close);
+            var _ = watch.thenAccept(Watch::close);
         }
     }
 

@@ -52,7 +52,7 @@ final class RecipeSupport {
 
     /** Tries again after a pause. */
     static void retryLater(Runnable attempt) {
-        var unused = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
+        var _ = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
     }
 
     /** Returns a token as the end of a key in a queue. */

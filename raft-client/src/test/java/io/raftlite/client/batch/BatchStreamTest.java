@@ -137,7 +137,7 @@ class BatchStreamTest {
 
     /** Returns the target of the next batch, after a command for a new group; that is next if nothing else may be sent. */
     private String nextAfter(String group) throws IOException {
-        var unused = send(group);
+        var _ = send(group);
         return read().target;
     }
 
@@ -193,7 +193,7 @@ class BatchStreamTest {
 
     @Test
     void full_batches_overlap_once_the_link_has_carried_one() throws IOException {
-        var unused = List.of(sendLarge("k"), sendLarge("k"), sendLarge("k"), sendLarge("k"));
+        var _ = List.of(sendLarge("k"), sendLarge("k"), sendLarge("k"), sendLarge("k"));
         Request first = read();
         assertThat(nextAfter("b")).startsWith("/groups/b/");
 
@@ -206,22 +206,22 @@ class BatchStreamTest {
     @ParameterizedTest
     @CsvSource({"GET k, /groups/b/", "get other, /groups/b/", "GET other, /groups/a/"})
     void a_read_does_not_overtake_a_write_of_its_key(String read, String next) throws IOException {
-        var unused = List.of(sendLarge("first"), sendLarge("k"));
+        var _ = List.of(sendLarge("first"), sendLarge("k"));
         succeed(read().number);
         read();
 
-        unused = List.of(send("a", read, LONG), sendLarge("x"), sendLarge("x"));
+        var _ = List.of(send("a", read, LONG), sendLarge("x"), sendLarge("x"));
 
         assertThat(nextAfter("b")).startsWith(next);
     }
 
     @Test
     void no_batch_overtakes_one_that_is_repeated_as_a_request() throws IOException {
-        var unused = send("a");
+        var _ = send("a");
         respond(read().number, 421);
         accept("POST /groups/a/");
 
-        unused = sendLarge("k");
+        var _ = sendLarge("k");
 
         assertThat(nextAfter("b")).startsWith("/groups/b/");
     }
@@ -249,7 +249,7 @@ class BatchStreamTest {
         }
         nextAfter("a");
 
-        var unused = sendLarge("k");
+        var _ = sendLarge("k");
 
         assertThat(nextAfter("b")).startsWith(next);
     }
@@ -281,7 +281,7 @@ class BatchStreamTest {
         List<CompletableFuture<String>> markers = List.of(send("x"), send("y"));
         List<Request> ofMarkers = List.of(read(), read());
         for (int i = 0; i < 50; i++) {
-            var unused = sendLarge("k");
+            var _ = sendLarge("k");
         }
         for (int i = 0; i < 30; i++) {
             succeed(read().number);
@@ -320,7 +320,7 @@ class BatchStreamTest {
         write(accept("POST /groups/a/api/v1/submit-batch?"), "HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n");
 
         assertThat(declined.join()).isEqualTo("403");
-        var unused = send("b");
+        var _ = send("b");
         assertThat(read().target).startsWith("/groups/b/");
     }
 
@@ -328,7 +328,7 @@ class BatchStreamTest {
     void a_broken_stream_leaves_the_outcome_of_its_batches_unknown_and_later_ones_are_requests() throws IOException {
         CompletableFuture<String> sent = send("a");
         read();
-        var unused = send("a");
+        var _ = send("a");
 
         stream.close();
 

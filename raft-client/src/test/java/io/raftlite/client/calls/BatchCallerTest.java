@@ -215,9 +215,10 @@ class BatchCallerTest {
         try (RaftClient client = client()) {
             List<CompletableFuture<Applied>> responses = submit(client, 3);
 
-            assertThat(responses.subList(1, 3)).allSatisfy(response -> assertThatThrownBy(response::join)
-                    .hasCauseInstanceOf(OutcomeUnknown.class)
-                    .hasMessageContaining(node.url() + ": its responses to a batch are unreadable"));
+            assertThat(responses.subList(1, 3))
+                    .allSatisfy(response -> assertThatThrownBy(response::join)
+                            .hasCauseInstanceOf(OutcomeUnknown.class)
+                            .hasMessageContaining(node.url() + ": its responses to a batch are unreadable"));
         }
         assertThat(node.received(BATCH)).hasSize(2);
     }

@@ -79,7 +79,7 @@ class LeaderRequestTest {
     @Test
     void a_request_is_sent_again_if_its_attempt_has_only_waited_behind_others() throws InterruptedException {
         LeaderRequest request = request(leader, DAY);
-        var unused = request.begin();
+        var _ = request.begin();
         node.awaitSilenced();
 
         request.take(null, ReflectionSupport.newInstance(Attempt.Backlog.class));
@@ -110,7 +110,7 @@ class LeaderRequestTest {
         node.on(KEYS, FakeNode.problem(503, "not-leader", "not-applied", true));
         CompletableFuture<URI> asked = new CompletableFuture<>();
 
-        var unused = new LeaderRequest(
+        var _ = new LeaderRequest(
                         leader,
                         leader.order(),
                         ClientRequest.get(ApiRoute.KEYS),

@@ -520,13 +520,13 @@ class SessionWriterTest {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster);
         for (String command : List.of("0", "1", "2", "3")) {
-            var unused = writer.send(ClientRequest.command(command));
+            var _ = writer.send(ClientRequest.command(command));
         }
         cluster.response(1);
         RaftClientException expired = new RaftClientException.Refused("expired", "session-expired", "");
 
         cluster.responses.get(2).completeExceptionally(expired);
-        var unused = writer.send(ClientRequest.command("4"));
+        var _ = writer.send(ClientRequest.command("4"));
         cluster.responses.get(1).completeExceptionally(expired);
         cluster.responses.get(3).completeExceptionally(expired);
 
@@ -538,7 +538,7 @@ class SessionWriterTest {
     @Test
     void a_session_that_expires_before_it_has_served_is_not_replaced_without_a_pause() {
         Held cluster = new Held();
-        var unused = writer(cluster).send(ClientRequest.command("0"));
+        var _ = writer(cluster).send(ClientRequest.command("0"));
 
         cluster.responses.get(0).completeExceptionally(new Refused("expired", "session-expired", ""));
 
@@ -550,7 +550,7 @@ class SessionWriterTest {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster);
         for (String command : List.of("0", "1", "2")) {
-            var unused = writer.send(ClientRequest.command(command));
+            var _ = writer.send(ClientRequest.command(command));
         }
         cluster.response(1);
         assertThat(writer.isBacklogged()).isFalse();

@@ -330,8 +330,13 @@ class CommandLineTest {
     /** Nodes of release 1.0 report no version. */
     @Test
     void status_shows_the_release_of_each_node() {
-        String status = "{\"id\":\"A\",\"name\":\"A\",%s\"role\":\"leader\",\"term\":2,\"members\":[]}";
-        node.on("/api/v1/status", new FakeNode.Response(200, status.formatted("\"version\":\"1.1.0\",")));
+
+        node.on(
+                "/api/v1/status",
+                new FakeNode.Response(
+                        200,
+                        "{\"id\":\"A\",\"name\":\"A\",%s\"role\":\"leader\",\"term\":2,\"members\":[]}"
+                                .formatted("\"version\":\"1.1.0\",")));
         run("status");
         run("status", "-o", "json");
 

@@ -81,8 +81,10 @@ class HealthViewsTest {
         boolean isAboutProgram = code == ConditionCode.STATE_UNFAITHFUL || code == ConditionCode.DATA_UNCHECKED;
 
         ClusterStatus status = ClusterStatus.of(
-                NODES.stream().collect(Collectors.toMap(id -> URI.create("http://" + id + ":1"), id -> status(id, code)
-                        .toString())),
+                NODES.stream()
+                        .collect(Collectors.toMap(
+                                id -> URI.create("http://" + id + ":1"),
+                                id -> status(id, code).toString())),
                 Map.of());
         OverviewResponse overview = Overview.of(
                 Optional.empty(), NODES.stream().map(id -> list(id, code)).toList());

@@ -51,8 +51,9 @@ class LoadGeneratorTest {
 
         assertThat(measured.micros().getTotalCount()).isPositive();
         assertThat(measured.failures()).isZero();
-        assertThat(node.received("/submit")).allSatisfy(asked -> assertThat(asked.body())
-                .matches("\\{\"command\":\"SET bench-\\w+-\\d{12}=v{16}\",\"session\":12,.*"));
+        assertThat(node.received("/submit"))
+                .allSatisfy(asked -> assertThat(asked.body())
+                        .matches("\\{\"command\":\"SET bench-\\w+-\\d{12}=v{16}\",\"session\":12,.*"));
     }
 
     @Test
@@ -77,8 +78,9 @@ class LoadGeneratorTest {
     void reads_are_reads() throws InterruptedException {
         run(load(2, 100, 0));
 
-        assertThat(node.received("/submit")).isNotEmpty().allSatisfy(asked -> assertThat(asked.body())
-                .matches("\\{\"command\":\"GET bench-\\w+-\\d{12}\"}"));
+        assertThat(node.received("/submit"))
+                .isNotEmpty()
+                .allSatisfy(asked -> assertThat(asked.body()).matches("\\{\"command\":\"GET bench-\\w+-\\d{12}\"}"));
     }
 
     @Test

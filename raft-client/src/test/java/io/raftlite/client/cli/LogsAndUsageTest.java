@@ -63,8 +63,9 @@ class LogsAndUsageTest {
 
         assertThat(cli.run("logs", "--level", "debug")).isEqualTo(ExitCode.REFUSED);
 
-        assertThat(first.received("/api/v1/log")).singleElement().satisfies(asked -> assertThat(asked.body())
-                .isEqualTo("{\"level\":\"debug\"}"));
+        assertThat(first.received("/api/v1/log"))
+                .singleElement()
+                .satisfies(asked -> assertThat(asked.body()).isEqualTo("{\"level\":\"debug\"}"));
         assertThat(cli.out()).startsWith("A logs debug until it stops\nB: ");
     }
 

@@ -42,7 +42,7 @@ class AttemptDeadlineTest {
     void a_node_is_left_only_when_it_no_longer_works_on_the_query() throws Exception {
         first.on(ApiRoute.STATUS.path(), status(",\"queryMillis\":100"), status(""));
 
-        var unused = client.read(ByteBuffer.allocate(1));
+        var _ = client.read(ByteBuffer.allocate(1));
         second.awaitSilenced();
 
         assertThat(first.received(ApiRoute.STATUS.path())).hasSize(2);
@@ -62,7 +62,7 @@ class AttemptDeadlineTest {
                             : new FakeNode.Response(
                                     404, "{\"code\":\"no-group\",\"nodes\":[\"" + member.url() + "\"]}"));
 
-            var unused = client.read(ByteBuffer.allocate(1));
+            var _ = client.read(ByteBuffer.allocate(1));
             second.awaitSilenced();
 
             assertThat(member.received(ApiRoute.STATUS.path())).hasSize(2);
@@ -75,7 +75,7 @@ class AttemptDeadlineTest {
     void a_node_is_left_if_it_runs_no_query_or_an_earlier_one(String fields) throws Exception {
         first.on(ApiRoute.STATUS.path(), status(fields));
 
-        var unused = client.read(ByteBuffer.allocate(1));
+        var _ = client.read(ByteBuffer.allocate(1));
         second.awaitSilenced();
 
         assertThat(first.received(ApiRoute.STATUS.path())).hasSizeLessThan(2);

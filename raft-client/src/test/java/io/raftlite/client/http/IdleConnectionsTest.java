@@ -62,7 +62,7 @@ class IdleConnectionsTest {
     /** With more members than endpoints, an endpoint may be a load balancer. */
     private void learnFurtherMember() {
         group.order().endpoints().add(List.of(FakeNode.dead()));
-        var unused = group.order().of(Purpose.LEADER);
+        var _ = group.order().of(Purpose.LEADER);
     }
 
     @Test

@@ -42,10 +42,11 @@ class AcquisitionTest {
                 .map(call -> CompletableFuture.runAsync(call, task -> new Thread(task).start()))
                 .toList();
 
-        assertThat(calls).allSatisfy(call -> assertThat(call)
-                .failsWithin(Duration.ofMinutes(1))
-                .withThrowableThat()
-                .withMessageContaining("has not responded within 1001 ms"));
+        assertThat(calls)
+                .allSatisfy(call -> assertThat(call)
+                        .failsWithin(Duration.ofMinutes(1))
+                        .withThrowableThat()
+                        .withMessageContaining("has not responded within 1001 ms"));
     }
 
     @Test
@@ -56,7 +57,8 @@ class AcquisitionTest {
 
         node.on(LOCKS, FIRST);
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> node.received(LOCKS).stream()
-                .anyMatch(request -> request.method().equals("DELETE")));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> node.received(LOCKS).stream()
+                        .anyMatch(request -> request.method().equals("DELETE")));
     }
 }

@@ -88,7 +88,7 @@ class LostLeaseTest {
         Registration here = register();
         node.on("/api/v1/txn", FakeNode.silent());
 
-        var unused = CompletableFuture.runAsync(() -> here.update("busy"), task -> new Thread(task).start());
+        var _ = CompletableFuture.runAsync(() -> here.update("busy"), task -> new Thread(task).start());
         node.awaitSilenced();
 
         assertThat(here.isRegistered()).isTrue();

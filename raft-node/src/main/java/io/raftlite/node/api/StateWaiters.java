@@ -39,6 +39,7 @@ public final class StateWaiters {
     private final AtomicBoolean isProbing = new AtomicBoolean();
 
     /** The index after which each waiter expects a change. */
+    @SuppressWarnings("UndefinedEquals") // A future is equal only to itself.
     private final Map<CompletableFuture<Boolean>, Long> waiting = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /**
@@ -94,7 +95,7 @@ public final class StateWaiters {
     public CompletableFuture<Boolean> changeAfter(long index, Duration wait) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();
         waiting.put(change, index);
-        var unused = change.whenComplete((hasChanged, canceled) -> waiting.remove(change));
+        var _ = change.whenComplete((hasChanged, canceled) -> waiting.remove(change));
         // The waiter is added first, so a concurrent change is seen either here or by onChange.
         if (changedIndex.getAsLong() > index || node.isStopping()) {
             change.complete(!node.isStopping());
@@ -105,7 +106,7 @@ public final class StateWaiters {
 
     /** Releases a waiter unless this member merely lags: an index of a replaced cluster may never be reached. */
     public void releaseIfBeyondLog(CompletableFuture<Boolean> change, long index) {
-        var unused = readBarrier.get().whenComplete((now, failure) -> {
+        var _ = readBarrier.get().whenComplete((now, failure) -> {
             if (failure != null || now.index() < index) {
                 change.complete(false);
             }
@@ -149,7 +150,7 @@ public final class StateWaiters {
         if (isProbing.getAndSet(true)) {
             return;
         }
-        var unused = readBarrier
+        var _ = readBarrier
                 .get()
                 .whenCompleteAsync(
                         (confirmed, failure) -> {

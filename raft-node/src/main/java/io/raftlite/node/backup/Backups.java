@@ -82,7 +82,7 @@ public final class Backups {
         try {
             return await(capture);
         } catch (InterruptedIOException interrupted) {
-            var unused = capture.thenApply(state).thenAccept(Snapshot::release);
+            var _ = capture.thenApply(state).thenAccept(Snapshot::release);
             throw interrupted;
         }
     }

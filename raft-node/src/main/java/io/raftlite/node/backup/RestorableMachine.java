@@ -77,7 +77,7 @@ public final class RestorableMachine extends ForwardingMachine {
         super(machine);
         if (machine instanceof TypedMachine<?, ?, ?> typed) {
             // Refuses a proxy.
-            var unused = TypedMachine.schemaOf(typed);
+            var _ = TypedMachine.schemaOf(typed);
         }
         this.node = node;
         this.machine = machine;
@@ -262,17 +262,16 @@ public final class RestorableMachine extends ForwardingMachine {
         }
         command.position(command.position() + RestoreProtocol.MARK_BYTES);
         byte kind = command.get();
-        Outcome outcome =
-                switch (kind) {
-                    case RestoreProtocol.BEGIN ->
-                        setPending(new PendingRestore(index, command.getLong(), VersionEntry.NONE, directory));
-                    case RestoreProtocol.BEGIN_VERSIONED ->
-                        setPending(new PendingRestore(index, command.getLong(), command.getInt(), directory));
-                    case RestoreProtocol.CHUNK, RestoreProtocol.LAST_CHUNK ->
-                        applyChunk(index, command, kind == RestoreProtocol.LAST_CHUNK);
-                    case RestoreProtocol.DROP -> drop(command.getLong());
-                    default -> throw new IllegalArgumentException("a restore command has the unknown kind " + kind);
-                };
+        Outcome outcome = switch (kind) {
+            case RestoreProtocol.BEGIN ->
+                setPending(new PendingRestore(index, command.getLong(), VersionEntry.NONE, directory));
+            case RestoreProtocol.BEGIN_VERSIONED ->
+                setPending(new PendingRestore(index, command.getLong(), command.getInt(), directory));
+            case RestoreProtocol.CHUNK, RestoreProtocol.LAST_CHUNK ->
+                applyChunk(index, command, kind == RestoreProtocol.LAST_CHUNK);
+            case RestoreProtocol.DROP -> drop(command.getLong());
+            default -> throw new IllegalArgumentException("a restore command has the unknown kind " + kind);
+        };
         return outcome.encode();
     }
 

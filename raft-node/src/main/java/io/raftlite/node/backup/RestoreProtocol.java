@@ -144,15 +144,14 @@ public final class RestoreProtocol {
         in.position(in.position() + MARK_BYTES);
         byte kind = in.hasRemaining() ? in.get() : 0;
         int chunkBytes = in.remaining() - 2 * Long.BYTES;
-        boolean isValid =
-                switch (kind) {
-                    case CHUNK -> chunkBytes > 0 && chunkBytes <= CHUNK_BYTES;
-                    case LAST_CHUNK -> chunkBytes >= 0 && chunkBytes <= CHUNK_BYTES;
-                    case BEGIN, DROP -> in.remaining() == Long.BYTES && in.getLong() >= 0;
-                    case BEGIN_VERSIONED ->
-                        in.remaining() == Long.BYTES + Integer.BYTES && in.getLong() >= 0 && in.getInt() > 0;
-                    default -> false;
-                };
+        boolean isValid = switch (kind) {
+            case CHUNK -> chunkBytes > 0 && chunkBytes <= CHUNK_BYTES;
+            case LAST_CHUNK -> chunkBytes >= 0 && chunkBytes <= CHUNK_BYTES;
+            case BEGIN, DROP -> in.remaining() == Long.BYTES && in.getLong() >= 0;
+            case BEGIN_VERSIONED ->
+                in.remaining() == Long.BYTES + Integer.BYTES && in.getLong() >= 0 && in.getInt() > 0;
+            default -> false;
+        };
         if (!isValid) {
             throw new IllegalArgumentException(
                     "a command begins with the mark of a restore, but is not a valid restore command");

@@ -85,7 +85,7 @@ final class BackupBootstrap {
             Optional<NodeDatabase> database)
             throws NodeException, IOException {
         if (RestoreMark.exists(config.data())) {
-            var unused = isComplete(host, config, given.birth(), true);
+            var _ = isComplete(host, config, given.birth(), true);
             RestoreMark.delete(config.data());
         }
         if (given.backup().isPresent()) {
@@ -102,7 +102,7 @@ final class BackupBootstrap {
     }
 
     private static Optional<Path> file(NodeConfig config) {
-        return config.settings().restore().filter(unused -> config.join().isEmpty());
+        return config.settings().restore().filter(_ -> config.join().isEmpty());
     }
 
     /** Returns whether a directory with an identity has its data. Otherwise removes what an interrupted start has left. */

@@ -69,7 +69,7 @@ public interface CallContext {
 
     /** Identifies the calling thread, whose commands keep their order. */
     default long threadId() {
-        return Thread.currentThread().getId();
+        return Thread.currentThread().threadId();
     }
 
     long nanoTime();

@@ -292,7 +292,7 @@ final class CallQueue implements AutoCloseable {
     }
 
     private void awaitOtherLeader(NodeId known, Duration limit) {
-        var unused = context.awaitLeaderOtherThan(known, limit).thenRun(() -> {
+        var _ = context.awaitLeaderOtherThan(known, limit).thenRun(() -> {
             synchronized (this) {
                 isAwaitingLeader = false;
             }
@@ -309,7 +309,7 @@ final class CallQueue implements AutoCloseable {
 
     private void execute(PendingCall pending) {
         NodeId leader = context.status().leader();
-        var unused = context.execute(pending.call()).whenComplete((applied, failure) -> {
+        var _ = context.execute(pending.call()).whenComplete((applied, failure) -> {
             ended(pending, applied, failure, new Attempt(leader, true)).run();
             if (hasWaiting) {
                 resume();
@@ -321,7 +321,7 @@ final class CallQueue implements AutoCloseable {
         List<PendingCall> batch = request.calls();
         List<Call> calls = batch.stream().map(PendingCall::call).toList();
         Attempt attempt = new Attempt(leader, false);
-        var unused = context.send(leader, calls).thenAccept(results -> {
+        var _ = context.send(leader, calls).thenAccept(results -> {
             List<Runnable> completions = new ArrayList<>(batch.size());
             for (int i = 0; i < batch.size(); i++) {
                 PendingCall pending = batch.get(i);
@@ -374,7 +374,7 @@ final class CallQueue implements AutoCloseable {
     }
 
     private void openSession() {
-        var unused = register.get().whenComplete((opened, failure) -> {
+        var _ = register.get().whenComplete((opened, failure) -> {
             RaftException reason = opened == null && failure != null ? Calls.reason(failure) : null;
             List<PendingCall> refused = List.of();
             synchronized (this) {

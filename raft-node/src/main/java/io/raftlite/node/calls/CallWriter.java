@@ -37,23 +37,25 @@ public final class CallWriter {
     }
 
     private static void call(Buffer out, Call call) {
-        if (call instanceof Call.Submit submit) {
-            origin(out, submit);
-            out.write(ByteString.of(submit.command().duplicate()));
-        } else if (call instanceof Call.Register register) {
-            out.writeByte(CallReader.REGISTER).writeLong(register.owner());
-        } else if (call instanceof Call.Change members) {
-            ConfigurationChange change = members.change();
-            out.writeByte(CallReader.CHANGE).writeLong(change.expectedIndex()).writeByte(change.force() ? 1 : 0);
-            change.steps().forEach(step -> step(out, step));
-        } else if (call instanceof Call.Transfer transfer) {
-            out.writeByte(CallReader.TRANSFER).writeUtf8(transfer.target().value());
-        } else if (call instanceof Call.Raise raise) {
-            out.writeByte(CallReader.RAISE).writeInt(raise.version());
-        } else if (call instanceof Call.Jump jump) {
-            out.writeByte(CallReader.JUMP).writeLong(jump.index()).writeLong(jump.timeMillis());
-        } else {
-            throw new IllegalArgumentException("no other node executes " + call);
+        switch (call) {
+            case Call.Submit submit -> {
+                origin(out, submit);
+                out.write(ByteString.of(submit.command().duplicate()));
+            }
+            case Call.Register register -> out.writeByte(CallReader.REGISTER).writeLong(register.owner());
+            case Call.Change members -> {
+                ConfigurationChange change = members.change();
+                out.writeByte(CallReader.CHANGE)
+                        .writeLong(change.expectedIndex())
+                        .writeByte(change.force() ? 1 : 0);
+                change.steps().forEach(step -> step(out, step));
+            }
+            case Call.Transfer transfer ->
+                out.writeByte(CallReader.TRANSFER).writeUtf8(transfer.target().value());
+            case Call.Raise raise -> out.writeByte(CallReader.RAISE).writeInt(raise.version());
+            case Call.Jump jump ->
+                out.writeByte(CallReader.JUMP).writeLong(jump.index()).writeLong(jump.timeMillis());
+            default -> throw new IllegalArgumentException("no other node executes " + call);
         }
     }
 
@@ -72,16 +74,18 @@ public final class CallWriter {
 
     private static void step(Buffer out, ConfigurationChange.Step step) {
         String address = "";
-        if (step instanceof ConfigurationChange.Add add) {
-            out.writeByte(add.voter() ? CallReader.ADD_VOTER : CallReader.ADD_LEARNER);
-            address = add.address();
-        } else if (step instanceof ConfigurationChange.Move move) {
-            out.writeByte(CallReader.MOVE);
-            address = move.address();
-        } else if (step instanceof ConfigurationChange.Remove) {
-            out.writeByte(CallReader.REMOVE);
-        } else {
-            out.writeByte(step instanceof ConfigurationChange.Promote ? CallReader.PROMOTE : CallReader.DEMOTE);
+        switch (step) {
+            case ConfigurationChange.Add add -> {
+                out.writeByte(add.voter() ? CallReader.ADD_VOTER : CallReader.ADD_LEARNER);
+                address = add.address();
+            }
+            case ConfigurationChange.Move move -> {
+                out.writeByte(CallReader.MOVE);
+                address = move.address();
+            }
+            case ConfigurationChange.Remove _ -> out.writeByte(CallReader.REMOVE);
+            case ConfigurationChange.Promote _ -> out.writeByte(CallReader.PROMOTE);
+            case ConfigurationChange.Demote _ -> out.writeByte(CallReader.DEMOTE);
         }
         text(out, step.id().value());
         text(out, address);
@@ -110,17 +114,18 @@ public final class CallWriter {
 
     private static void failure(Buffer out, RaftException failure) {
         String message = String.valueOf(failure.getMessage());
-        if (failure instanceof RaftException.NotLeader other) {
-            out.writeByte(CallReader.NOT_LEADER).writeUtf8(other.leader().value());
-        } else if (failure instanceof RaftException.Overloaded) {
-            out.writeByte(CallReader.OVERLOADED).writeUtf8(message);
-        } else if (failure instanceof RaftException.Rejected rejected) {
-            String mark = rejected.isBeforeRestore() ? CallReader.BEFORE_RESTORE : "";
-            out.writeByte(CallReader.REJECTED).writeUtf8(rejected.reason() + " " + mark + message);
-        } else if (failure instanceof RaftException.NodeStopped) {
-            out.writeByte(CallReader.NODE_STOPPED).writeUtf8(message);
-        } else {
-            out.writeByte(CallReader.OUTCOME_UNKNOWN).writeUtf8(message);
+        switch (failure) {
+            case RaftException.NotLeader other ->
+                out.writeByte(CallReader.NOT_LEADER).writeUtf8(other.leader().value());
+            case RaftException.Overloaded _ ->
+                out.writeByte(CallReader.OVERLOADED).writeUtf8(message);
+            case RaftException.Rejected rejected -> {
+                String mark = rejected.isBeforeRestore() ? CallReader.BEFORE_RESTORE : "";
+                out.writeByte(CallReader.REJECTED).writeUtf8(rejected.reason() + " " + mark + message);
+            }
+            case RaftException.NodeStopped _ ->
+                out.writeByte(CallReader.NODE_STOPPED).writeUtf8(message);
+            default -> out.writeByte(CallReader.OUTCOME_UNKNOWN).writeUtf8(message);
         }
     }
 }

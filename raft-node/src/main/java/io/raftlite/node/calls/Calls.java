@@ -60,7 +60,7 @@ public final class Calls implements AutoCloseable {
         Supplier<CompletableFuture<Applied>> register =
                 () -> registrations.call(new Call.Register(SessionOwners.PROGRAM), false);
         commands = new CallQueue[kind.equals(QueueKind.ORDERED) ? QUEUES : 1];
-        Arrays.setAll(commands, unused -> new CallQueue(kind, context, timeout, completer, register));
+        Arrays.setAll(commands, _ -> new CallQueue(kind, context, timeout, completer, register));
     }
 
     /**
@@ -272,7 +272,7 @@ public final class Calls implements AutoCloseable {
     public CompletableFuture<Applied> transferLeadership(NodeId target) {
         NodeId former = context.status().leader();
         CompletableFuture<Applied> transfer = call(others, new Call.Transfer(target), false);
-        var unused = transfer.thenRun(() -> context.transferred(former, target));
+        var _ = transfer.thenRun(() -> context.transferred(former, target));
         return transfer;
     }
 

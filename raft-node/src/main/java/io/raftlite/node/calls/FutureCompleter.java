@@ -58,7 +58,7 @@ public final class FutureCompleter {
     }
 
     private <T> void relay(CompletableFuture<T> inner, CompletableFuture<T> future) {
-        var unused = inner.whenComplete((value, failure) -> complete(future, value, failure));
+        var _ = inner.whenComplete((value, failure) -> complete(future, value, failure));
     }
 
     /** Returns the copies of a future that may stay open for long. They are completed on the executor. */

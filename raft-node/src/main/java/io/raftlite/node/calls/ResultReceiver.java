@@ -26,7 +26,7 @@ public interface ResultReceiver {
 
     /** Passes the outcome of a future to this receiver. */
     default void receiveFrom(CompletableFuture<Applied> future) {
-        var unused = future.whenComplete((applied, failure) -> {
+        var _ = future.whenComplete((applied, failure) -> {
             if (failure == null) {
                 onResult(applied);
             } else {

@@ -99,15 +99,16 @@ final class SessionOwners {
         }
         long own = of(client);
         List<CompletableFuture<?>> awaited = new ArrayList<>(owners.values());
-        owners.keySet().forEach(session -> Optional.ofNullable(lastWaiting.get(session))
-                .ifPresent(awaited::add));
+        owners.keySet()
+                .forEach(
+                        session -> Optional.ofNullable(lastWaiting.get(session)).ifPresent(awaited::add));
         CompletableFuture<?> passed = CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, failure) -> next.accept(together.stream()
                         .filter(one -> isAllowed(one, own, owners))
                         .toList()));
         if (!passed.isDone()) {
             owners.keySet().forEach(session -> lastWaiting.put(session, passed));
-            var unused = passed.whenComplete(
+            var _ = passed.whenComplete(
                     (done, failure) -> owners.keySet().forEach(session -> lastWaiting.remove(session, passed)));
         }
     }

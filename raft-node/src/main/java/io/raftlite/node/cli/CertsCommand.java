@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,8 +66,6 @@ final class CertsCommand {
         Map<String, List<String>> hosts = hosts(parsed.matchedPositionalValue(0, List.<String>of()));
         boolean isCreated = !Files.exists(directory.resolve(CA_NAME + ".pem"));
         try {
-            // Without the algorithm, a CA that exists would seem to be damaged.
-            KeyFactory.getInstance("EC");
             Files.createDirectories(directory);
             CertsCommand certificates = new CertsCommand(directory, ca(directory));
             for (Map.Entry<String, List<String>> owner : hosts.entrySet()) {
@@ -77,11 +73,6 @@ final class CertsCommand {
             }
         } catch (FileAlreadyExistsException taken) {
             throw new NodeException(taken.getFile() + " exists: delete it, or choose another --out", taken);
-        } catch (NoSuchAlgorithmException missing) {
-            throw new NodeException(
-                    "this Java lacks an algorithm (" + missing.getMessage()
-                            + "): use a complete Java, or give jlink the module jdk.crypto.ec",
-                    missing);
         } catch (GeneralSecurityException failure) {
             throw new NodeException("cannot sign with the CA in " + directory + ": " + failure.getMessage(), failure);
         } catch (IOException failure) {

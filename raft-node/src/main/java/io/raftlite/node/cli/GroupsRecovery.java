@@ -159,7 +159,7 @@ final class GroupsRecovery {
         boolean hasWitness = survivors.size() > 1 || Files.exists(GroupsDirectory.of(directory, Catalog.NAME));
         new StagedPlan(lost, hasWitness ? survivors : new TreeSet<>(), staged).write(directory);
         DirectoryRecovery.keepOwner(directory);
-        var unused = groups.forEach(
+        var _ = groups.forEach(
                 (group, data) -> {
                     GroupOrder order = orders.get(group);
                     if (order != null) {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Gives requests priority over Java's optimizing compiler.
  *
  * <p>This compiler is busiest when a node has just started. On a machine with few processors, requests would wait for
- * it. No option of Java 17 lowers the priority of this compiler alone, and the fast compiler must keep its own.
+ * it. No option of Java lowers the priority of this compiler alone, and the fast compiler must keep its own.
  */
 final class JitCompilerPriority {
     private static final Logger logger = LoggerFactory.getLogger(JitCompilerPriority.class);
@@ -40,7 +40,7 @@ final class JitCompilerPriority {
             if (!threads.isEmpty()) {
                 List<String> command = new ArrayList<>(List.of("renice", "-n", NICENESS, "-p"));
                 command.addAll(threads);
-                var unused = new ProcessBuilder(command)
+                var _ = new ProcessBuilder(command)
                         .redirectOutput(Redirect.DISCARD)
                         .redirectError(Redirect.DISCARD)
                         .start();

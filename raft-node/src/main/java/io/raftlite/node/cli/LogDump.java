@@ -119,7 +119,7 @@ final class LogDump {
         ByteBuffer command = entry.payload().duplicate();
         boolean isCommand = LogReplay.isCommand(entry);
         if (isCommand) {
-            var unused = readOrigin(entry.type(), command);
+            var _ = readOrigin(entry.type(), command);
         }
         if (search.needsCommand() && !(isCommand && search.matches(command, () -> summary(entry.type(), command)))) {
             return Optional.empty();

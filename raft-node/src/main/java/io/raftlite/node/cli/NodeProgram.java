@@ -4,7 +4,6 @@ import io.raftlite.cli.HelpPage;
 import io.raftlite.common.Passwords;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.config.Setting;
-import io.raftlite.node.engine.InliningLimits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -42,7 +41,6 @@ public final class NodeProgram {
         shortenDnsCacheTtl();
         // For selectors before Java 11, XNIO would stop an I/O thread while it registers each accepted socket.
         System.getProperties().putIfAbsent("xnio.nio.thread-safe-selection-keys", "true");
-        InliningLimits.enableByDefault();
         PrintWriter out = new PrintWriter(System.out, true, charset());
         PrintWriter err = new PrintWriter(System.err, true, charset());
         System.exit(run(out, err, arguments));

@@ -61,7 +61,7 @@ final class ProcessShutdown {
         try {
             N node = start.start();
             started.complete(node);
-            var unused = stopped.apply(node).whenComplete((done, failure) -> haltIfOutOfMemory(failure));
+            var _ = stopped.apply(node).whenComplete((done, failure) -> haltIfOutOfMemory(failure));
             return node;
         } catch (OutOfMemoryError tooLittle) {
             haltOutOfMemory(tooLittle);

@@ -69,7 +69,7 @@ final class GroupOpener {
             }
             result.get(SLOW.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException slow) {
-            var unused = result.whenComplete((done, failure) -> onLateResult.accept(group, failure));
+            var _ = result.whenComplete((done, failure) -> onLateResult.accept(group, failure));
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof Error fatal) {
                 throw fatal;

@@ -117,7 +117,7 @@ public final class HostedGroups {
             groups.put(name, group);
             failures.remove(name);
             balancer.postpone();
-            var unused = group.stopped().whenComplete((done, failure) -> {
+            var _ = group.stopped().whenComplete((done, failure) -> {
                 if (failure != null && groups.values().stream().allMatch(RunningGroup::isStopping)) {
                     stopped.completeExceptionally(failure);
                 }

@@ -146,7 +146,7 @@ final class LeaderBalancer implements AutoCloseable {
             return CompletableFuture.completedFuture(failures);
         });
         // Continue at once: a restarted node may have hundreds of groups to take.
-        var unused = last.thenRun(task::wake);
+        var _ = last.thenRun(task::wake);
     }
 
     /**

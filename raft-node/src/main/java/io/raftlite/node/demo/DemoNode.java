@@ -63,7 +63,7 @@ final class DemoNode {
                 .toList());
         process = started;
         relay.serve(internalPort);
-        var unused = started.onExit().thenRun(() -> ended(started));
+        var _ = started.onExit().thenRun(() -> ended(started));
     }
 
     /** Starts a node with the Java and the classes of this program. It stops at the end of its input: see {@link ParentProcessMonitor}. */

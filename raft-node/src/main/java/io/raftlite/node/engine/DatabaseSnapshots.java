@@ -102,7 +102,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
         }
         try {
             Export export = new Export(last);
-            var unused = export.archive.whenComplete((written, failure) -> copySlots.release(slots));
+            var _ = export.archive.whenComplete((written, failure) -> copySlots.release(slots));
             return export;
         } catch (Exception failure) {
             copySlots.release(slots);
@@ -209,7 +209,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
         }
 
         private void discard() {
-            var unused = archive.whenComplete((written, failure) -> delete());
+            var _ = archive.whenComplete((written, failure) -> delete());
         }
 
         private void delete() {

@@ -138,7 +138,7 @@ public final class GroupScheduler implements AutoCloseable {
                 long next = round();
                 long pause = next == NEVER ? NEVER : next - clock.getAsLong();
                 // Only close ends this thread, and an interrupt would keep it from parking.
-                var unused = Thread.interrupted();
+                var _ = Thread.interrupted();
                 if (pause > 0 && isStillIdle()) {
                     LockSupport.parkNanos(this, pause);
                 }

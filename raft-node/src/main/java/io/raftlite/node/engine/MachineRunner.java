@@ -66,7 +66,7 @@ public final class MachineRunner {
         }
         long nowMillis = replica.presentLogTimeMillis();
         CompletableFuture<Applied> confirmed = new CompletableFuture<>();
-        var unused = confirmed.whenComplete((applied, failure) -> {
+        var _ = confirmed.whenComplete((applied, failure) -> {
             if (failure == null) {
                 queries.get().run(read.query(), nowMillis, applied, result);
             } else {

@@ -103,7 +103,7 @@ public final class StatusMonitor {
         if (added.isMet(now)) {
             change.complete(now);
         }
-        var unused = Timer.OF_NODES.completeAfter(limit, change, () -> status, background);
+        var _ = Timer.OF_NODES.completeAfter(limit, change, () -> status, background);
         CompletableFuture<Status> ended = change.whenComplete((newer, canceled) -> {
             synchronized (waiting) {
                 waiting.remove(added);

@@ -101,9 +101,11 @@ final class VersionChecks implements VersionPoll {
                     .toList();
             CompletableFuture<List<CompletableFuture<Applied>>> sent =
                     known.isEmpty() ? completedFuture(List.of()) : send.apply(known);
-            return sent.thenApply(List::iterator).thenApply(results -> IntStream.of(needed)
-                    .mapToObj(version -> version <= theirs.latest() ? results.next() : refusal(version, leader, theirs))
-                    .toList());
+            return sent.thenApply(List::iterator)
+                    .thenApply(results -> IntStream.of(needed)
+                            .mapToObj(version ->
+                                    version <= theirs.latest() ? results.next() : refusal(version, leader, theirs))
+                            .toList());
         });
     }
 

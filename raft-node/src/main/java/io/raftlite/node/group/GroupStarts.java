@@ -66,7 +66,7 @@ public final class GroupStarts {
                     store.machine(),
                     (node, api) -> store.routes().apply(node.served()),
                     given);
-            var unused = started.stopped()
+            var _ = started.stopped()
                     .whenComplete((done, failure) -> store.release().run());
             return started;
         } catch (Exception failure) {

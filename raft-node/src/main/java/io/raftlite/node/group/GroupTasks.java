@@ -64,8 +64,8 @@ final class GroupTasks {
 
     void start(LocalMember member, NodeBackups backups, Optional<BackupSchedule> schedule) {
         registerWithHost();
-        var unusedCopy = engine.transport().copied().thenAccept(this::haltAsCopy);
-        var unused = group.ready();
+        var _ = engine.transport().copied().thenAccept(this::haltAsCopy);
+        var _ = group.ready();
         group.everySecond("the expiry of sessions", engine::isExpiryDue, engine::expireSessions);
         group.everySecond("the check of restores", backups::isDue, backups::check);
         schedule.ifPresent(own -> host.scheduleBackups(

@@ -98,7 +98,7 @@ final class LeaderTask {
             return false;
         } catch (Throwable failure) {
             // Clear the interrupt flag, which the task may have set again.
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             // A command may fail because this node no longer leads before the leadership is marked as over.
             if (!isOver(leadership)) {
                 pause();

@@ -64,7 +64,7 @@ final class ReadinessWaiter {
             isChecking = round != null;
         }
         if (round != null) {
-            var unused = round.ready.whenComplete((done, failure) -> beginNext());
+            var _ = round.ready.whenComplete((done, failure) -> beginNext());
             check(round.ready);
         }
     }
@@ -74,7 +74,7 @@ final class ReadinessWaiter {
             ready.completeExceptionally(lifecycle.reason());
             return;
         }
-        var unused = engine.await(status -> !status.leader().isNone() || lifecycle.isStopping(), RECHECK)
+        var _ = engine.await(status -> !status.leader().isNone() || lifecycle.isStopping(), RECHECK)
                 .thenCompose(status -> engine.readNothing())
                 .whenCompleteAsync(
                         (applied, failure) -> {

@@ -74,7 +74,7 @@ public final class StateReads {
         AtomicReference<T> value = new AtomicReference<>();
         ByteBuffer queryId = machine.timedTaskQuery(timeMillis -> value.set(query.apply(timeMillis)));
         CompletableFuture<Applied> result = calls.read(queryId.duplicate(), consistency, 0);
-        var unused = result.whenComplete((applied, failure) -> machine.removeTask(queryId));
+        var _ = result.whenComplete((applied, failure) -> machine.removeTask(queryId));
         return TypedMachineCalls.of(result, applied -> new Found<>(value.get(), applied.index()));
     }
 
@@ -104,7 +104,7 @@ public final class StateReads {
             return CompletableFuture.failedFuture(refusal);
         }
         CompletableFuture<Found<T>> wait = ConditionWait.begin(source, found -> test(condition, found.value), timeout);
-        var unused = wait.whenComplete((found, failure) -> memory.close());
+        var _ = wait.whenComplete((found, failure) -> memory.close());
         return ConditionWait.canceling(wait, completer.relay(TypedMachineCalls.of(wait, Found::value)));
     }
 

@@ -185,7 +185,7 @@ public final class LeadershipDrain implements DrainRoutes.Node {
                 transfers.add(group.callContext.execute(new Call.Transfer(successor)));
             }
         }
-        var unused = CompletableFuture.allOf(transfers.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(transfers.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> {
                     // Back off, because commands wait during each transfer attempt.
                     nextNanos = System.nanoTime()
@@ -198,7 +198,7 @@ public final class LeadershipDrain implements DrainRoutes.Node {
     /** Returns what a successor must have applied. A drain can wait, and a leader that lags serves nobody until it has caught up. */
     private long recentlyApplied(Group group) {
         Mark now = new Mark(group.engine.status().appliedIndex(), System.nanoTime());
-        Mark before = marks.computeIfAbsent(group, unused -> now);
+        Mark before = marks.computeIfAbsent(group, _ -> now);
         if (now.nanos - before.nanos >= MARK_TIMEOUTS * config.electionTimeout().toNanos()) {
             marks.put(group, now);
         }

@@ -34,7 +34,7 @@ public final class ShutdownHook {
             close.run();
             return;
         }
-        var unused = closed.whenComplete((nothing, failure) -> forget(hook));
+        var _ = closed.whenComplete((nothing, failure) -> forget(hook));
     }
 
     /**
@@ -60,7 +60,7 @@ public final class ShutdownHook {
     /** Removes the hook, which would keep the closed node in memory. */
     private static void forget(Thread hook) {
         try {
-            var unused = Runtime.getRuntime().removeShutdownHook(hook);
+            var _ = Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException exiting) {
             // The JVM is shutting down, and runs the hook anyway.
         }

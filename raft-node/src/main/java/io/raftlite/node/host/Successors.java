@@ -47,9 +47,11 @@ public final class Successors {
     }
 
     private boolean takesLeadership(URI member) {
-        return takers.computeIfAbsent(member.getRawAuthority(), node -> ask.apply(member)
-                .filter(LeadershipDrain.Peer::takesLeadership)
-                .isPresent());
+        return takers.computeIfAbsent(
+                member.getRawAuthority(),
+                node -> ask.apply(member)
+                        .filter(LeadershipDrain.Peer::takesLeadership)
+                        .isPresent());
     }
 
     /** Returns the willing voters that have applied most. A new leader serves only after it has applied its whole log. */

@@ -66,11 +66,10 @@ final class TransactionExecutor {
     }
 
     private static boolean holds(Condition condition, Keyspace keys) {
-        Item found =
-                switch (condition.test()) {
-                    case VALUE, DIGEST -> found(condition.key(), keys);
-                    case VERSION, OTHER_VERSION -> withoutValue(condition.key(), keys);
-                };
+        Item found = switch (condition.test()) {
+            case VALUE, DIGEST -> found(condition.key(), keys);
+            case VERSION, OTHER_VERSION -> withoutValue(condition.key(), keys);
+        };
         return condition.holds(found.value(), found.version());
     }
 

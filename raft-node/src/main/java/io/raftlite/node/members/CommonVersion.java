@@ -74,7 +74,7 @@ public final class CommonVersion {
     /** Like {@link #get}, but the first call waits for a {@link #fetch}. */
     public int awaitFirst(Executor background) {
         if (!hasAwaited && mayRise()) {
-            var unused = Timer.OF_NODES
+            var _ = Timer.OF_NODES
                     .within(FIRST_TIMEOUT, fetch(background), FIRST)
                     .join();
             hasAwaited = true;

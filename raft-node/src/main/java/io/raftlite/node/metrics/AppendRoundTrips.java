@@ -45,7 +45,7 @@ final class AppendRoundTrips {
 
     private Histogram of(NodeId peer) {
         Histogram known = byPeer.get(peer);
-        return known == null ? byPeer.computeIfAbsent(peer, unused -> new Histogram()) : known;
+        return known == null ? byPeer.computeIfAbsent(peer, _ -> new Histogram()) : known;
     }
 
     /** Drops the histograms of all peers but these. */

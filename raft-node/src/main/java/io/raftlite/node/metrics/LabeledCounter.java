@@ -18,7 +18,7 @@ final class LabeledCounter {
 
     void add(String label) {
         LongAdder known = counts.get(label);
-        (known == null ? counts.computeIfAbsent(label, unused -> new LongAdder()) : known).increment();
+        (known == null ? counts.computeIfAbsent(label, _ -> new LongAdder()) : known).increment();
     }
 
     void forEach(ObjLongConsumer<String> reader) {

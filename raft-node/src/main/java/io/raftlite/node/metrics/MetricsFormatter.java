@@ -60,24 +60,28 @@ final class MetricsFormatter {
 
     private void write(MetricSnapshot metric) {
         String name = metric.getMetadata().getPrometheusName();
-        if (metric instanceof CounterSnapshot counter) {
-            // OpenMetrics names a counter without the suffix of its samples.
-            head(metric, isOpenMetrics ? name : name + "_total", "counter");
-            counter.getDataPoints().forEach(point -> sample(name + "_total", point, point.getValue()));
-        } else if (metric instanceof GaugeSnapshot gauge) {
-            head(metric, name, "gauge");
-            gauge.getDataPoints().forEach(point -> sample(name, point, point.getValue()));
-        } else if (metric instanceof SummarySnapshot summary) {
-            head(metric, name, "summary");
-            summary.getDataPoints().forEach(point -> {
-                sample(name + "_count", point, point.getCount());
-                sample(name + "_sum", point, point.getSum());
-            });
-        } else if (metric instanceof HistogramSnapshot histogram) {
-            head(metric, name, "histogram");
-            histogram.getDataPoints().forEach(point -> write(name, point));
-        } else {
-            throw new IllegalArgumentException(name + " has an unknown kind: " + metric.getClass());
+        switch (metric) {
+            case CounterSnapshot counter -> {
+                // OpenMetrics names a counter without the suffix of its samples.
+                head(metric, isOpenMetrics ? name : name + "_total", "counter");
+                counter.getDataPoints().forEach(point -> sample(name + "_total", point, point.getValue()));
+            }
+            case GaugeSnapshot gauge -> {
+                head(metric, name, "gauge");
+                gauge.getDataPoints().forEach(point -> sample(name, point, point.getValue()));
+            }
+            case SummarySnapshot summary -> {
+                head(metric, name, "summary");
+                summary.getDataPoints().forEach(point -> {
+                    sample(name + "_count", point, point.getCount());
+                    sample(name + "_sum", point, point.getSum());
+                });
+            }
+            case HistogramSnapshot histogram -> {
+                head(metric, name, "histogram");
+                histogram.getDataPoints().forEach(point -> write(name, point));
+            }
+            default -> throw new IllegalArgumentException(name + " has an unknown kind: " + metric.getClass());
         }
     }
 

@@ -32,9 +32,10 @@ public record GroupOrder(
 
     /** Returns the configuration that a copy must take, if it is one of those that continue. */
     public Optional<Configuration> forcedOn(Birth copy, long incarnation) {
-        return forced.filter(members -> retired.contains(copy.cluster())).filter(members -> members.member(copy.self())
-                .filter(member -> member.incarnation() == 0 || member.incarnation() == incarnation)
-                .isPresent());
+        return forced.filter(members -> retired.contains(copy.cluster()))
+                .filter(members -> members.member(copy.self())
+                        .filter(member -> member.incarnation() == 0 || member.incarnation() == incarnation)
+                        .isPresent());
     }
 
     /** Returns whether a copy without entries becomes a new member: its cluster is retired, or it is the new disk of a lost founder. */

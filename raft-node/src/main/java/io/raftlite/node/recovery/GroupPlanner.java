@@ -41,7 +41,7 @@ final class GroupPlanner {
     /** A pending copy wins a tie, so that a repetition arrives at the members of the first plan. */
     private static final Comparator<Copy> COMPLETENESS = Comparator.comparing(Copy::last)
             .thenComparing(Copy::isPending)
-            .thenComparing(copy -> copy.configuration().recoveries())
+            .thenComparingLong(copy -> copy.configuration().recoveries())
             .thenComparing(Copy::node, Comparator.reverseOrder());
 
     private final String group;
@@ -230,11 +230,13 @@ final class GroupPlanner {
         Optional<Copy> ahead = candidates.stream()
                 .filter(copy -> !best.covers(copy))
                 .max(Comparator.comparingLong(Copy::databaseIndex));
-        boolean isBestNeeded = candidates.stream().filter(isMember).noneMatch(copy -> copy.last()
-                .equals(best.last()));
-        List<Copy> continuing = ahead.map(List::of).orElseGet(() -> candidates.stream()
-                .filter(copy -> isMember.test(copy) || (isBestNeeded && copy.equals(best)))
-                .toList());
+        boolean isBestNeeded = candidates.stream()
+                .filter(isMember)
+                .noneMatch(copy -> copy.last().equals(best.last()));
+        List<Copy> continuing = ahead.map(List::of)
+                .orElseGet(() -> candidates.stream()
+                        .filter(copy -> isMember.test(copy) || (isBestNeeded && copy.equals(best)))
+                        .toList());
         Copy source =
                 ahead.orElseGet(() -> continuing.stream().max(COMPLETENESS).orElseThrow());
 
@@ -307,12 +309,13 @@ final class GroupPlanner {
     private static boolean admitEachOther(List<Copy> continuing, Copy begun) {
         Function<Copy, Configuration> members =
                 copy -> (copy.cluster().equals(begun.cluster()) ? copy : begun).configuration();
-        return continuing.stream().allMatch(copy -> continuing.stream().allMatch(other -> {
-            Configuration own = members.apply(copy);
-            Configuration others = members.apply(other);
-            return other.isMemberOf(own)
-                    && (own.logId() == others.logId() || other.isRecordedIn(own) || copy.isRecordedIn(others));
-        }));
+        return continuing.stream()
+                .allMatch(copy -> continuing.stream().allMatch(other -> {
+                    Configuration own = members.apply(copy);
+                    Configuration others = members.apply(other);
+                    return other.isMemberOf(own)
+                            && (own.logId() == others.logId() || other.isRecordedIn(own) || copy.isRecordedIn(others));
+                }));
     }
 
     private static Member voter(Copy copy, Copy source) {

@@ -108,9 +108,11 @@ final class RecoveryCheck {
     /** The survivor's configuration may be old, so each copy is counted under its own. */
     private static boolean hasQuorum(List<Copy> copies) {
         return copies.stream()
-                .anyMatch(copy -> isMajority(copy.configuration(), node -> copies.stream()
-                        .anyMatch(other ->
-                                other.node().equals(node) && other.cluster().equals(copy.cluster()))));
+                .anyMatch(copy -> isMajority(
+                        copy.configuration(),
+                        node -> copies.stream()
+                                .anyMatch(other -> other.node().equals(node)
+                                        && other.cluster().equals(copy.cluster()))));
     }
 
     private boolean hasLeader(Copy rival, Copy own) {

@@ -149,8 +149,9 @@ public final class RecoveryPlanner {
     }
 
     private Stream<GroupOrder> stagedOrders(String group) {
-        return reports.stream().flatMap(report -> report.staged().stream()).filter(order -> order.group()
-                .equals(group));
+        return reports.stream()
+                .flatMap(report -> report.staged().stream())
+                .filter(order -> order.group().equals(group));
     }
 
     /** A catalog that lacks a group may only lag, so it takes a leftover, or a node that has left and gets none. */
@@ -161,8 +162,9 @@ public final class RecoveryPlanner {
         return catalog.get()
                 .group(group)
                 .map(entry -> !entry.id().equals(id))
-                .orElseGet(() -> catalog.get().leftoversOf(group).anyMatch(leftover -> leftover.node()
-                                .equals(node))
+                .orElseGet(() -> catalog.get()
+                                .leftoversOf(group)
+                                .anyMatch(leftover -> leftover.node().equals(node))
                         || nodes.filter(all ->
                                         all.continues() && !all.former().ids().contains(node))
                                 .isPresent());
@@ -171,12 +173,14 @@ public final class RecoveryPlanner {
     /** A learner without a recorded incarnation may lack its first entry, and could never vote. But the catalog keeps every node. */
     private List<Copy> withAssumed(List<Copy> seen) {
         List<Copy> all = new ArrayList<>(seen);
-        seen.stream().max(Comparator.comparing(Copy::last)).ifPresent(best -> best.configuration().members().stream()
-                .filter(member -> unseen.contains(Copy.nodeOf(member.id())) && !member.isForgetful())
-                .filter(member -> member.incarnation() != 0
-                        || best.configuration().isVoter(member.id())
-                        || best.group().equals(Catalog.NAME))
-                .forEach(member -> all.add(best.assumedAt(member))));
+        seen.stream()
+                .max(Comparator.comparing(Copy::last))
+                .ifPresent(best -> best.configuration().members().stream()
+                        .filter(member -> unseen.contains(Copy.nodeOf(member.id())) && !member.isForgetful())
+                        .filter(member -> member.incarnation() != 0
+                                || best.configuration().isVoter(member.id())
+                                || best.group().equals(Catalog.NAME))
+                        .forEach(member -> all.add(best.assumedAt(member))));
         return all;
     }
 
@@ -194,8 +198,10 @@ public final class RecoveryPlanner {
                 && decision.order().removed().stream()
                         .noneMatch(old -> old.id().value().equals(node) && old.incarnation() == 0);
         List<String> chosen = planner.addVoters(
-                decision.group(), voters - decision.members().voters(), isAllowed, node -> !decision.outdated()
-                        .contains(node));
+                decision.group(),
+                voters - decision.members().voters(),
+                isAllowed,
+                node -> !decision.outdated().contains(node));
         List<Member> spares = chosen.stream()
                 .flatMap(id -> reports.stream()
                         .map(SurvivorReport::self)

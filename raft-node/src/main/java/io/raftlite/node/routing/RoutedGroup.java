@@ -64,7 +64,7 @@ public final class RoutedGroup implements AutoCloseable {
             return CompletableFuture.failedFuture(refusal);
         }
         CompletableFuture<Applied> wait = ConditionWait.begin(new RoutedSource(query), condition, timeout);
-        var unused = wait.whenComplete((found, failure) -> memory.close());
+        var _ = wait.whenComplete((found, failure) -> memory.close());
         return ConditionWait.canceling(wait, relay(wait));
     }
 
@@ -86,15 +86,14 @@ public final class RoutedGroup implements AutoCloseable {
                     || System.nanoTime() - deadlineNanos >= 0;
             return isOver
                     ? CompletableFuture.failedFuture(failure)
-                    : context.awaitLeaderOtherThan(NodeId.NONE, BACKOFF)
-                            .thenCompose(unused -> retry(call, deadlineNanos));
+                    : context.awaitLeaderOtherThan(NodeId.NONE, BACKOFF).thenCompose(_ -> retry(call, deadlineNanos));
         });
     }
 
     /** Returns the future for the program. It fails with a plain exception, which does not name the pretended leader. */
     private <T> CompletableFuture<T> relay(CompletableFuture<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = call.whenComplete((value, failure) -> {
+        var _ = call.whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else {
@@ -163,7 +162,7 @@ public final class RoutedGroup implements AutoCloseable {
                 return CompletableFuture.failedFuture(new NotServedException(false));
             }
             CompletableFuture<Applied> poll = targets.get(0).poll(query, last.index(), wait);
-            var unused = poll.whenComplete((found, failure) -> {
+            var _ = poll.whenComplete((found, failure) -> {
                 // The wait itself cancels its poll when it ends, which says nothing about the member.
                 if (!poll.isCancelled()) {
                     context.avoid(targets.get(0), failure);

@@ -56,7 +56,7 @@ public final class DatabaseQueries {
                 TIMEOUT,
                 () -> background.execute(() -> result.completeExceptionally(
                         new RaftException.OutcomeUnknown("the query took more than " + TIMEOUT.toSeconds() + " s"))));
-        var unused = result.whenComplete((applied, failure) -> expiry.cancel(false));
+        var _ = result.whenComplete((applied, failure) -> expiry.cancel(false));
         if (!add(new Query(query, askedMillis, confirmed, result))) {
             result.completeExceptionally(new RaftException.Overloaded(MAX_WAITING + " queries wait for the database"));
         }
@@ -75,7 +75,7 @@ public final class DatabaseQueries {
             }
             views++;
         }
-        var unused = database.read(this::begin).whenComplete((done, failure) -> {
+        var _ = database.read(this::begin).whenComplete((done, failure) -> {
             // If no view can be opened, all waiting queries fail, so that a broken database is not tried once for each.
             if (failure != null) {
                 for (Query query = next(Long.MAX_VALUE); query != null; query = next(Long.MAX_VALUE)) {

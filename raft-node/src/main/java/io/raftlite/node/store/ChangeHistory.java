@@ -128,7 +128,7 @@ final class ChangeHistory implements ChangeListener {
         synchronized (budget) {
             budget.remove(this);
             while (hasSealedPage()) {
-                var unused = evictFirstPage();
+                var _ = evictFirstPage();
             }
         }
     }

@@ -41,7 +41,7 @@ final class ChangeWaits {
         longPolls.incrementAndGet();
         CompletableFuture<Long> done =
                 await(scope, new WatchTopic.Waiter(after, false, new CompletableFuture<>()), wait);
-        var unused = done.whenComplete((index, cancelled) -> longPolls.decrementAndGet());
+        var _ = done.whenComplete((index, cancelled) -> longPolls.decrementAndGet());
         return done;
     }
 
@@ -63,14 +63,14 @@ final class ChangeWaits {
             topic.waiters().remove(waiter);
             topics.closeUnused(scope);
         };
-        var unused = waiter.done().whenComplete((index, cancelled) -> watches.run(leave));
+        var _ = waiter.done().whenComplete((index, cancelled) -> watches.run(leave));
     }
 
     private boolean wasMet(WatchScope scope, WatchTopic.Waiter waiter) {
         AtomicBoolean isMet = new AtomicBoolean();
         long next = waiter.after();
         while (next != ChangeHistory.FORGOTTEN && next < watches.publishedIndex() && !isMet.get()) {
-            next = history.read(next, watches.publishedIndex(), scope, (index, unused, value) -> {
+            next = history.read(next, watches.publishedIndex(), scope, (index, _, value) -> {
                 if (waiter.isMetBy(index, value)) {
                     isMet.set(true);
                 }

@@ -29,7 +29,7 @@ final class KeyReadCounts {
         } else {
             ByteBuffer copy =
                     ByteBuffer.allocate(prefix.remaining()).put(prefix).flip();
-            counts.computeIfAbsent(copy, unused -> new LongAdder()).increment();
+            counts.computeIfAbsent(copy, _ -> new LongAdder()).increment();
         }
     }
 

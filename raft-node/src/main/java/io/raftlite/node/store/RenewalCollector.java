@@ -73,7 +73,7 @@ final class RenewalCollector {
         synchronized (this) {
             open = batch.equals(open) ? null : open;
         }
-        var unused = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))
+        var _ = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))
                 .thenCompose(submit)
                 .whenComplete((applied, failure) -> {
                     if (failure == null) {

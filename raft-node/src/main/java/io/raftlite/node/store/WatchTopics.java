@@ -27,7 +27,7 @@ final class WatchTopics {
     /** Returns the topic of a scope, which is created if there is none. */
     WatchTopic open(WatchScope scope) {
         isEmpty = false;
-        return like(scope).computeIfAbsent(scope.text(), unused -> new WatchTopic(scope));
+        return like(scope).computeIfAbsent(scope.text(), _ -> new WatchTopic(scope));
     }
 
     /** Removes the topic of a scope if nobody watches it any more. */

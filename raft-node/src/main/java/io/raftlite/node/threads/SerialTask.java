@@ -82,7 +82,7 @@ public final class SerialTask {
 
     private synchronized boolean next() {
         // An interrupt was meant for the last run, not for the next task of this thread.
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         isScheduled = isDue && !isEnded;
         isDue = false;
         running = isScheduled ? Thread.currentThread() : null;

@@ -134,7 +134,7 @@ public final class SharedThreads implements SerialExecutor.Pool {
 
     private void scheduleCheck() {
         if (!isCheckScheduled && !tasks.isEmpty()) {
-            var unused = Timer.OF_NODES.schedule(SerialExecutor.TIME_SLICE, this::replaceSlowWorkers);
+            var _ = Timer.OF_NODES.schedule(SerialExecutor.TIME_SLICE, this::replaceSlowWorkers);
             isCheckScheduled = true;
         }
     }
@@ -170,7 +170,7 @@ public final class SharedThreads implements SerialExecutor.Pool {
                     logger.warn("[STATE] a task in the background failed", failure);
                 }
                 // Clear an interrupt that was meant for the finished task.
-                var unused = Thread.interrupted();
+                var _ = Thread.interrupted();
             }
         }
 

@@ -229,8 +229,10 @@ class NodeBootstrapTest {
         RecoveredState empty = RecoveredState.fresh(Configuration.EMPTY);
 
         assertThatThrownBy(() -> NodeBootstrap.requireKnown(config(), peers, joining, empty))
-                .isInstanceOfSatisfying(NodeException.class, refused -> assertThat(refused.withFlags())
-                        .endsWith("start it with --join and the address of a member"));
+                .isInstanceOfSatisfying(
+                        NodeException.class,
+                        refused -> assertThat(refused.withFlags())
+                                .endsWith("start it with --join and the address of a member"));
     }
 
     @Test

@@ -39,7 +39,7 @@ class CallsTest {
 
     /** Submits a command and ignores its result. */
     private void send(String command) {
-        var unused = submit(command);
+        var _ = submit(command);
     }
 
     private CompletableFuture<Applied> submit(String command) {
@@ -111,7 +111,7 @@ class CallsTest {
         openSession(SELF);
         ByteBuffer command = bytes("abc").position(1);
 
-        var unused = calls.submit(command);
+        var _ = calls.submit(command);
         command.put(1, (byte) 'z');
 
         assertThat(command.position()).isEqualTo(1);
@@ -263,8 +263,9 @@ class CallsTest {
                     .failsWithin(Duration.ZERO)
                     .withThrowableThat()
                     .havingCause()
-                    .isInstanceOfSatisfying(Rejected.class, refusal -> assertThat(refusal.reason())
-                            .isEqualTo(Rejected.Reason.ALREADY_SEEN));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            refusal -> assertThat(refusal.reason()).isEqualTo(Rejected.Reason.ALREADY_SEEN));
         }
     }
 
@@ -290,7 +291,7 @@ class CallsTest {
         openSession(SELF);
         context.passTime(Duration.ofHours(2));
         send("x");
-        var unused = calls.submit(bytes("y"), new Origin.Keyed("k"));
+        var _ = calls.submit(bytes("y"), new Origin.Keyed("k"));
 
         context.next().fail(new Rejected(Rejected.Reason.SESSION_EXPIRED, "gone"));
         context.passTime(PAUSE);
@@ -476,7 +477,7 @@ class CallsTest {
         context.lead(B);
 
         CompletableFuture<Applied> transfer = calls.transferLeadership(C);
-        var unused = calls.register();
+        var _ = calls.register();
 
         Request first = context.next();
         assertThat(first.calls()).containsExactly(new Call.Transfer(C));
@@ -661,7 +662,7 @@ class CallsTest {
 
     @Test
     void a_stale_read_needs_no_leader() {
-        var unused = requests.read(bytes("q"), Consistency.STALE, 7);
+        var _ = requests.read(bytes("q"), Consistency.STALE, 7);
 
         assertThat(context.next().calls()).containsExactly(new Call.Read(bytes("q"), Consistency.STALE, 7));
     }

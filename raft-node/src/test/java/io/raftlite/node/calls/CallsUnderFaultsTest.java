@@ -128,7 +128,7 @@ class CallsUnderFaultsTest {
         take();
         int roll = random.nextInt(100);
         if (roll < 45) {
-            var unused = submit();
+            var _ = submit();
         } else if (roll < 85 && !inFlight.isEmpty()) {
             respondToAll(inFlight.remove(random.nextInt(inFlight.size())), () -> random.nextInt(8));
         } else if (roll < 90 && !inTransit.isEmpty()) {

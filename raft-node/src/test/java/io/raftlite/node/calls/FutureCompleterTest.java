@@ -27,7 +27,7 @@ class FutureCompleterTest {
         try {
             for (int i = 0; i < MANY; i++) {
                 CompletableFuture<String> result = new CompletableFuture<>();
-                var unused = result.thenAccept(text -> {
+                var _ = result.thenAccept(text -> {
                     blocked.countDown();
                     awaitEnd(end);
                 });

@@ -30,7 +30,7 @@ class OverlappingCallsTest {
     private void submit(String... commands) {
         for (String command : commands) {
             context.threadId = 64L * command.charAt(0);
-            var unused = calls.submit(UTF_8.encode(command));
+            var _ = calls.submit(UTF_8.encode(command));
         }
         context.passTime(ROUND.dividedBy(10));
     }

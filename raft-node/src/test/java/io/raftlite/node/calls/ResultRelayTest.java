@@ -19,7 +19,7 @@ class ResultRelayTest {
     void a_result_is_forwarded_once_and_not_retained() {
         List<Long> reported = new ArrayList<>();
         Queue<CompletableFuture<Applied>> waiting = new ArrayDeque<>(List.of(new CompletableFuture<>()));
-        var unused = waiting.element().thenAccept(applied -> reported.add(applied.index()));
+        var _ = waiting.element().thenAccept(applied -> reported.add(applied.index()));
         ResultRelay relay = new ResultRelay(waiting.element());
 
         assertThat(relay.complete(new Applied(ByteBuffer.allocate(0), 7, 1))).isTrue();

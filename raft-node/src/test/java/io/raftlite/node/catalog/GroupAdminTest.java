@@ -108,7 +108,7 @@ class GroupAdminTest {
         catalog.late = Optional.of(withOrders("first"));
         catalog.firstRead.complete(catalog.state);
 
-        var unused = admin.move("orders", "A", "B", WAIT);
+        var _ = admin.move("orders", "A", "B", WAIT);
 
         assertThat(catalog.submitted).containsExactly(new CatalogCommand.Move("orders", "A", "B"));
         assertThat(catalog.atSubmit).isSameAs(catalog.late.orElseThrow());

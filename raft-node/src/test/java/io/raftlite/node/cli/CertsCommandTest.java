@@ -60,8 +60,10 @@ class CertsCommandTest {
         List<X509Certificate> chain = issue(directory, "A=10.0.0.1");
         Instant behind = Instant.now().minus(Duration.ofMinutes(9));
 
-        assertThat(chain).hasSize(2).allSatisfy(certificate -> assertThat(certificate.getNotBefore())
-                .isBefore(behind));
+        assertThat(chain)
+                .hasSize(2)
+                .allSatisfy(
+                        certificate -> assertThat(certificate.getNotBefore()).isBefore(behind));
     }
 
     @Test

@@ -191,9 +191,9 @@ class DataBackupTest {
         long index;
         try (RaftNode node = RaftNode.start(config())) {
             submit(node, "SET x=1");
-            var unused = node.backup(old);
+            var _ = node.backup(old);
             submit(node, "SET x=2");
-            var unusedIndex = node.restore(old);
+            var _ = node.restore(old);
             submit(node, "SET y=3");
             index = node.backup(live);
             submit(node, "SET z=4");

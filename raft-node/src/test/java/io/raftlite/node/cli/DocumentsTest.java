@@ -56,12 +56,13 @@ class DocumentsTest {
         List<List<String>> rows = rows("configuration.md");
         for (Setting setting : Setting.values()) {
             if (!setting.defaultValue().isEmpty()) {
-                assertThat(rows).anySatisfy(cells -> assertThat(cells)
-                        .startsWith(
-                                code(setting.flag()),
-                                code(setting.variable()),
-                                code(setting.key()),
-                                code(setting.defaultValue())));
+                assertThat(rows)
+                        .anySatisfy(cells -> assertThat(cells)
+                                .startsWith(
+                                        code(setting.flag()),
+                                        code(setting.variable()),
+                                        code(setting.key()),
+                                        code(setting.defaultValue())));
             }
         }
     }

@@ -206,15 +206,16 @@ class DrillTest {
         nodes.close();
         startProduction();
         try (RaftClient client = client("A")) {
-            var unused = client.admin().remove("T");
+            var _ = client.admin().remove("T");
         }
 
         startSecondStandby();
 
         // A has read the headers of T before it responds.
-        await().atMost(WAIT).until(() -> ((RaftNode) nodes.get("T"))
-                .served().report().status().members().stream()
-                        .anyMatch(member -> member.id().equals("A") && member.reachable()));
+        await().atMost(WAIT)
+                .until(() -> ((RaftNode) nodes.get("T"))
+                        .served().report().status().members().stream()
+                                .anyMatch(member -> member.id().equals("A") && member.reachable()));
         write("A", "later");
     }
 
@@ -267,12 +268,13 @@ class DrillTest {
     }
 
     private void awaitRecorded(String id) {
-        await().atMost(WAIT).until(() -> production()
-                .status()
-                .configuration()
-                .member(NodeId.of(id))
-                .filter(standby -> standby.incarnation() != 0)
-                .isPresent());
+        await().atMost(WAIT)
+                .until(() -> production()
+                        .status()
+                        .configuration()
+                        .member(NodeId.of(id))
+                        .filter(standby -> standby.incarnation() != 0)
+                        .isPresent());
     }
 
     private RaftNode production() {

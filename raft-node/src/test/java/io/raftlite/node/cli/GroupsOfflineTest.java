@@ -71,9 +71,10 @@ class GroupsOfflineTest {
 
     private void create(String group, String... on) throws Exception {
         // The catalog refuses until it has elected a leader.
-        await().atMost(WAIT).ignoreExceptions().until(() -> nodes.get(on[0])
-                .create(group, "sum", Set.of(on), WAIT)
-                .get());
+        await().atMost(WAIT)
+                .ignoreExceptions()
+                .until(() ->
+                        nodes.get(on[0]).create(group, "sum", Set.of(on), WAIT).get());
         for (String node : on) {
             add(node, group, 1);
             group(node, group).read(() -> true).get(1, MINUTES);
@@ -281,12 +282,13 @@ class GroupsOfflineTest {
         create("orders", "A");
         RaftNode orders = group("A", "orders");
 
-        await().atMost(WAIT).until(() -> group("A", "blocked")
-                .served()
-                .report()
-                .status()
-                .failingBackup()
-                .isPresent());
+        await().atMost(WAIT)
+                .until(() -> group("A", "blocked")
+                        .served()
+                        .report()
+                        .status()
+                        .failingBackup()
+                        .isPresent());
         await().atMost(WAIT)
                 .until(() -> orders.served().report().lastBackup().orElseThrow().getEpochSecond() > 0);
 

@@ -54,7 +54,7 @@ class EnvironmentConfigTest {
         logger.addAppender(lines);
         logger.setLevel(Level.WARN);
 
-        var unused = NodeConfig.fromEnvironment(variables);
+        var _ = NodeConfig.fromEnvironment(variables);
 
         assertThat(lines.list).singleElement().asString().contains("RAFT_SOMETHING_NEW is ignored");
     }

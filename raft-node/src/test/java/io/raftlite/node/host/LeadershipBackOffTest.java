@@ -18,7 +18,7 @@ class LeadershipBackOffTest {
         while (!backOff.isOver(now)) {
             seconds++;
             now += Duration.ofSeconds(1).toNanos();
-            var unused = backOff.settle(kept, now);
+            var _ = backOff.settle(kept, now);
         }
         return seconds;
     }

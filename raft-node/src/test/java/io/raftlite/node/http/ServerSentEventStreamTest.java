@@ -118,7 +118,7 @@ class ServerSentEventStreamTest {
             lasting.getOutputStream().write(request);
             WeakReference<ServerSentEventStream> first = endNext();
             lasting.getOutputStream().write(request);
-            var unused = endNext();
+            var _ = endNext();
 
             await().atMost(1, TimeUnit.MINUTES).until(() -> {
                 System.gc();

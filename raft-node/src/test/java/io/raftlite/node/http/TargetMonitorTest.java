@@ -39,8 +39,10 @@ class TargetMonitorTest {
                         port -> passes.test(probes.incrementAndGet()) ? Health.UP : Health.DOWN,
                         Duration.ofMillis(1),
                         Runnable::run)
-                .send(GROUP, request, () -> served.orTimeout(1, TimeUnit.MINUTES)
-                        .join());
+                .send(
+                        GROUP,
+                        request,
+                        () -> served.orTimeout(1, TimeUnit.MINUTES).join());
     }
 
     @Test

@@ -101,16 +101,15 @@ class KeyValueMachineTest {
     @ParameterizedTest
     @EnumSource(CommandKind.class)
     void the_snapshot_after_each_kind_of_command_can_be_read(CommandKind kind) throws IOException {
-        ByteBuffer command =
-                switch (kind) {
-                    case EXTENDED_TRANSACTION -> EquivalentCommands.of(StoreTransaction.Step.set("a b", "1"));
-                    case TRANSACTION -> new StoreTransaction(List.of(), List.of()).encoded();
-                    case OPEN_LEASE -> LeaseCommand.open(7, 60_000);
-                    case RENEW_LEASES -> LeaseCommand.renew(List.of(7L));
-                    case END_LEASE -> LeaseCommand.end(7);
-                    case END_LOAD -> OldLoad.endBesideLeases(7, 0);
-                    case REPLACEMENT -> StoreReplacement.announcement();
-                };
+        ByteBuffer command = switch (kind) {
+            case EXTENDED_TRANSACTION -> EquivalentCommands.of(StoreTransaction.Step.set("a b", "1"));
+            case TRANSACTION -> new StoreTransaction(List.of(), List.of()).encoded();
+            case OPEN_LEASE -> LeaseCommand.open(7, 60_000);
+            case RENEW_LEASES -> LeaseCommand.renew(List.of(7L));
+            case END_LEASE -> LeaseCommand.end(7);
+            case END_LOAD -> OldLoad.endBesideLeases(7, 0);
+            case REPLACEMENT -> StoreReplacement.announcement();
+        };
         assertThat(CommandKind.of(command)).isEqualTo(kind);
         machine.apply(1, command);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -45,7 +45,7 @@ class AddressCheckTest {
                 });
         for (String group : List.of("a", "b")) {
             Member member = new Member(NodeId.of("B"), url + "/groups/" + group, Member.Kind.VOTER, 1);
-            var unused = check.add(() -> new Configuration(List.of(member), List.of(), 0, 11));
+            var _ = check.add(() -> new Configuration(List.of(member), List.of(), 0, 11));
         }
     }
 

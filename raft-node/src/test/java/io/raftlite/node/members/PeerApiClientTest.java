@@ -44,7 +44,7 @@ class PeerApiClientTest {
                 PeerApiClient far = new PeerApiClient(Security.NONE, Optional.empty(), Duration.ofMinutes(1));
                 ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 FakeLeader distant = new FakeLeader(exchange -> {
-                    var unused = near.tryStatus("http://127.0.0.1:" + silent.getLocalPort(), brief.multipliedBy(100));
+                    var _ = near.tryStatus("http://127.0.0.1:" + silent.getLocalPort(), brief.multipliedBy(100));
                     exchange.sendResponseHeaders(200, 2);
                     exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
                     exchange.close();
@@ -67,9 +67,10 @@ class PeerApiClientTest {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> PeerApiClient.others(cluster.node().status()).size() == 1);
             long since = System.nanoTime();
-            await().atMost(Duration.ofMinutes(1)).until(() -> peers.ofProcess(
-                            process.address() + "/groups/accounts", PeerReport.Fact.COMMAND_VERSION, since)
-                    .isPresent());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> peers.ofProcess(
+                                    process.address() + "/groups/accounts", PeerReport.Fact.COMMAND_VERSION, since)
+                            .isPresent());
             await().atMost(Duration.ofMinutes(1)).until(version::refresh, common -> common == 2);
 
             versionOfOrders = 1;

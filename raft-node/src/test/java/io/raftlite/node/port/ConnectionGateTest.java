@@ -280,8 +280,9 @@ class ConnectionGateTest {
         StreamConnection socket = call("");
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
         callers.get(0).getOutputStream().write('G');
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !socket.getSourceChannel()
-                .isReadResumed());
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> !socket.getSourceChannel().isReadResumed());
         callers.get(0).shutdownOutput();
         socket.getSourceChannel().awaitReadable(1, TimeUnit.MINUTES);
 

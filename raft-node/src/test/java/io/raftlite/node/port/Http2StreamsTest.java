@@ -187,7 +187,7 @@ class Http2StreamsTest {
                 new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)), admission);
     }
 
-    private enum Ending {
+    enum Ending {
         CLOSE,
         RESET,
         SILENCE

@@ -27,8 +27,8 @@ class LazySuspendConduitTest {
     private final List<ReadReadyHandler> selector = new ArrayList<>();
 
     private <T> T recording(Class<T> type) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
                     if (arguments != null && arguments[0] instanceof ReadReadyHandler handler) {
                         selector.add(handler);
                     } else {

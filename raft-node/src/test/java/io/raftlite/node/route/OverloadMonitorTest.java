@@ -34,8 +34,9 @@ class OverloadMonitorTest {
 
     @Test
     void every_limit_is_counted_from_zero() {
-        assertThat(monitor.totals()).containsOnlyKeys(Limit.values()).allSatisfy((limit, count) -> assertThat(count)
-                .isZero());
+        assertThat(monitor.totals())
+                .containsOnlyKeys(Limit.values())
+                .allSatisfy((limit, count) -> assertThat(count).isZero());
     }
 
     @Test

@@ -73,9 +73,12 @@ class RoutedGroupTest {
     private final RoutingClient client = new RoutingClient(Security.NONE, Optional.empty(), LONG, memory, memory);
     private final int healthyPort = FreePorts.next();
     private final Undertow healthy = Undertow.builder()
-            .addHttpListener(healthyPort, "127.0.0.1", exchange -> exchange.getResponseHeaders()
-                    .put(new HttpString(ApiResponse.INDEX), 7)
-                    .put(new HttpString(ApiResponse.TERM), 1))
+            .addHttpListener(
+                    healthyPort,
+                    "127.0.0.1",
+                    exchange -> exchange.getResponseHeaders()
+                            .put(new HttpString(ApiResponse.INDEX), 7)
+                            .put(new HttpString(ApiResponse.TERM), 1))
             .build();
     private volatile boolean isClosed;
 

@@ -54,7 +54,7 @@ class NodeDatabaseTest {
         public ByteBuffer apply(long index, ByteBuffer command) {
             isBusy.complete(true);
             mayEnd.join();
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             return super.apply(index, command);
         }
 
@@ -92,7 +92,7 @@ class NodeDatabaseTest {
     }
 
     private static long add(DurableState state, long index) {
-        var unused = state.apply(index, 0, ByteBuffer.allocate(Long.BYTES).putLong(0, 1));
+        var _ = state.apply(index, 0, ByteBuffer.allocate(Long.BYTES).putLong(0, 1));
         return state.commitIndex();
     }
 

@@ -237,7 +237,7 @@ class AccessTest {
     }
 
     /** A node, and every route that it has. */
-    private record Served(RaftNode node, List<Route> routes) {
+    record Served(RaftNode node, List<Route> routes) {
         @Override
         public String toString() {
             return node.config().name();
@@ -498,8 +498,9 @@ class AccessTest {
 
             assertThat(outcome(send(fresh, "write", "POST", "/api/v1/txn", read)))
                     .isEqualTo("200");
-            await().atMost(LIMIT).until(() -> outcome(send(fresh, "read", "POST", "/api/v1/txn", read))
-                    .equals("200"));
+            await().atMost(LIMIT)
+                    .until(() -> outcome(send(fresh, "read", "POST", "/api/v1/txn", read))
+                            .equals("200"));
         }
     }
 
@@ -567,9 +568,10 @@ class AccessTest {
             await().atMost(LIMIT).until(() -> statusFor("waiter") == 200);
             CompletableFuture<HttpResponse<String>> waiting =
                     CLIENT.sendAsync(request(leader, "waiter", "POST", lock, "second"), BodyHandlers.ofString());
-            await().atMost(LIMIT).until(() -> send(leader, "write", "GET", "/api/v1/kv?prefix=job/", "")
-                    .body()
-                    .contains("second"));
+            await().atMost(LIMIT)
+                    .until(() -> send(leader, "write", "GET", "/api/v1/kv?prefix=job/", "")
+                            .body()
+                            .contains("second"));
             Files.write(file, before);
             await().atMost(LIMIT).until(() -> statusFor("waiter") == 401);
 

@@ -380,9 +380,10 @@ class ExtendedRoutesTest {
             {"key":"out/a","base64":"/wDD"}
             {"end":true,"keys":1}
             """.replace("%d", "" + index));
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(node.machine())
-                .extracting("machine.keys.items.openViews")
-                .hasToString("0"));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(node.machine())
+                        .extracting("machine.keys.items.openViews")
+                        .hasToString("0"));
     }
 
     @Test

@@ -113,8 +113,11 @@ class HistoryBudgetTest {
             history.changed(index, own, Content.of(own + index));
             history.changed(index, own, Content.of(own + index));
             history.applied(index);
-            long unused = history.read(history.oldest(), index, key -> true, (at, key, value) -> assertThat(value)
-                    .isEqualTo(Content.of(own + at)));
+            long _ = history.read(
+                    history.oldest(),
+                    index,
+                    key -> true,
+                    (at, key, value) -> assertThat(value).isEqualTo(Content.of(own + at)));
         }
     }
 

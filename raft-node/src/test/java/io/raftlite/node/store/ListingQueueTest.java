@@ -16,7 +16,7 @@ class ListingQueueTest {
         for (String client : List.of("a", "a", "a", "a", "b")) {
             CompletableFuture<String> result = new CompletableFuture<>();
             results.add(result);
-            var unused = queue.run(client, Runnable::run, () -> {
+            var _ = queue.run(client, Runnable::run, () -> {
                 begun.add(client);
                 return result;
             });

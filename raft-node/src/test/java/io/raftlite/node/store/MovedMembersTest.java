@@ -167,7 +167,7 @@ class MovedMembersTest {
 
     private void startAll() throws Exception {
         for (String name : new String[] {"A", "B", "C"}) {
-            ports.computeIfAbsent(name, unused -> FreePorts.next());
+            ports.computeIfAbsent(name, _ -> FreePorts.next());
         }
         for (String name : ports.keySet()) {
             start(name, name);

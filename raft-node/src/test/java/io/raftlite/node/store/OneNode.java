@@ -138,7 +138,7 @@ public final class OneNode implements AutoCloseable {
 
         RaftNode started = RaftNode.start(
                 config, machine, (node, api) -> KeyValueRoutes.of(node.served(), machine, config.spoolDirectory()));
-        var unused = started.stopped().whenComplete((done, failure) -> machine.release());
+        var _ = started.stopped().whenComplete((done, failure) -> machine.release());
         return started;
     }
 

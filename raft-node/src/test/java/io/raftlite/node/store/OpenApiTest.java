@@ -47,7 +47,7 @@ class OpenApiTest {
     private static JsonObject document;
 
     /** What a kind of node serves, and how it describes that. */
-    private record Api(String name, JsonObject document, List<Route> routes) {
+    record Api(String name, JsonObject document, List<Route> routes) {
         @Override
         public String toString() {
             return name;
@@ -122,11 +122,13 @@ class OpenApiTest {
     @MethodSource("apis")
     void every_route_declares_the_documented_parameters_with_their_types(Api api) {
         Map<String, List<String>> documented = new TreeMap<>();
-        forEachOperation(api.document, (name, operation) -> withPlainTextForm(name)
-                .forEach(form -> documented.put(form, queryOf(operation))));
+        forEachOperation(
+                api.document,
+                (name, operation) -> withPlainTextForm(name).forEach(form -> documented.put(form, queryOf(operation))));
         // JSON needs no parameter for bytes, so only the description of the body names that of PUT.
         documented.computeIfPresent(
-                "PUT /api/v1/kv/{key}", (name, query) -> Stream.concat(query.stream(), Stream.of("binary boolean"))
+                "PUT /api/v1/kv/{key}",
+                (name, query) -> Stream.concat(query.stream(), Stream.of("binary boolean"))
                         .toList());
 
         for (Route route : api.routes) {
@@ -221,10 +223,11 @@ class OpenApiTest {
         List<String> components = new ArrayList<>();
         JsonObject referred = api.document.getAsJsonObject("components").deepCopy();
         referred.remove("securitySchemes");
-        referred.entrySet().forEach(kind -> kind.getValue()
-                .getAsJsonObject()
-                .keySet()
-                .forEach(name -> components.add("#/components/" + kind.getKey() + "/" + name)));
+        referred.entrySet()
+                .forEach(kind -> kind.getValue()
+                        .getAsJsonObject()
+                        .keySet()
+                        .forEach(name -> components.add("#/components/" + kind.getKey() + "/" + name)));
 
         assertThat(references.distinct()).containsExactlyInAnyOrderElementsOf(components);
     }
@@ -260,8 +263,9 @@ class OpenApiTest {
     /** Without the format, OpenAPI Generator chooses 32 bits in Go, Java, C# and Rust. */
     @Test
     void every_integer_has_64_bits() throws IOException {
-        assertThat(schemasOfType("integer")).isNotEmpty().allMatch(schema -> new JsonPrimitive("int64")
-                .equals(schema.get("format")));
+        assertThat(schemasOfType("integer"))
+                .isNotEmpty()
+                .allMatch(schema -> new JsonPrimitive("int64").equals(schema.get("format")));
     }
 
     /**

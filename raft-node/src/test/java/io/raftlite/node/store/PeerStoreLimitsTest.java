@@ -57,8 +57,10 @@ class PeerStoreLimitsTest {
                 FakeLeader member = member()) {
             PeerStoreLimits others = new PeerStoreLimits(cluster.node().served().peers());
             change(cluster, new ConfigurationChange.Add(NodeId.of("B"), member.address() + "/groups/accounts", false));
-            askUntil(cluster, others, () -> assertThat(others.limitBytes(asVoters(cluster)))
-                    .isEqualTo(1_000));
+            askUntil(
+                    cluster,
+                    others,
+                    () -> assertThat(others.limitBytes(asVoters(cluster))).isEqualTo(1_000));
             code.set(503);
 
             int before = refusals.get();

@@ -69,7 +69,7 @@ class RenewalCollectorTest {
     @Test
     void a_renewal_joins_an_entry_with_all_its_leases() {
         RenewalCollector collector = beside(1_000);
-        var unused = Stream.of(List.of(1L, 2L), List.of(3L, 4L))
+        var _ = Stream.of(List.of(1L, 2L), List.of(3L, 4L))
                 .map(collector::renew)
                 .toList();
 

@@ -48,7 +48,7 @@ class ReusedKeysTest {
         }
     }
 
-    private record Pair(String key, Request first, Request second) {}
+    record Pair(String key, Request first, Request second) {}
 
     @BeforeAll
     static void start() throws Exception {
@@ -74,7 +74,7 @@ class ReusedKeysTest {
 
     @Test
     void a_key_in_a_frame_is_the_key_of_a_single_request() throws Exception {
-        var unused = atFour.send(
+        var _ = atFour.send(
                 "POST",
                 "/submit",
                 Map.of("Idempotency-Key", new JsonPrimitive("framed")),

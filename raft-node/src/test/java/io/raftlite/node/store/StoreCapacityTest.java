@@ -32,8 +32,9 @@ class StoreCapacityTest {
         assertThat(capacity.isFull()).isTrue();
         for (String growing : List.of("SET a=1", "update a=1", "CAS a 1 2", "INCR a")) {
             assertThatThrownBy(() -> capacity.requireCapacity(command(growing)))
-                    .isInstanceOfSatisfying(RaftException.Overloaded.class, refusal -> assertThat(Problem.of(refusal))
-                            .isEqualTo(Problem.MEMORY_FULL));
+                    .isInstanceOfSatisfying(
+                            RaftException.Overloaded.class,
+                            refusal -> assertThat(Problem.of(refusal)).isEqualTo(Problem.MEMORY_FULL));
         }
         for (String other : List.of("DEL a b", "a note")) {
             assertThatCode(() -> capacity.requireCapacity(command(other))).doesNotThrowAnyException();

@@ -101,9 +101,9 @@ class StoreFramesTest {
 
             for (int i = 0; i < 100; i++) {
                 String key = i % 2 == 0 ? "k" : "k k";
-                var unused = client.transaction().set(key, "v" + i).submit();
+                var _ = client.transaction().set(key, "v" + i).submit();
                 reads.add(client.get(key));
-                var unusedToo = client.deletePrefix("k");
+                var _ = client.deletePrefix("k");
                 reads.add(client.get(key));
                 expected.addAll(List.of(Optional.of("v" + i), Optional.empty()));
             }

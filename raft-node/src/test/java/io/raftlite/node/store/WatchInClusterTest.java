@@ -194,10 +194,11 @@ class WatchInClusterTest {
 
         change(leader, "remove", removed);
 
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(http.send(request, HttpResponse.BodyHandlers.discarding())
-                        .headers()
-                        .allValues("Connection"))
-                .containsExactly("close"));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(http.send(request, HttpResponse.BodyHandlers.discarding())
+                                .headers()
+                                .allValues("Connection"))
+                        .containsExactly("close"));
     }
 
     /** A learner never learns of its removal. It has no open watch here, so no stream has made it notice that it lacks a leader. */

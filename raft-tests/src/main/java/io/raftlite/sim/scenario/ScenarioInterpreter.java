@@ -68,6 +68,7 @@ final class ScenarioInterpreter {
     }
 
     /** Executes one step, and returns the transcript of its effects. */
+    @SuppressWarnings("ReferenceEquality")
     List<String> perform(ScenarioStep step) {
         Word verb = step.verb();
         Consumer<ScenarioStep> command = verbs.get(verb.text());
@@ -258,6 +259,7 @@ final class ScenarioInterpreter {
         some(step, copies).forEach(cluster().network()::send);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void cut(ScenarioStep step) {
         List<List<NodeId>> groups = new StepArguments(step, cluster()).groups();
         for (List<NodeId> group : groups) {
@@ -292,7 +294,7 @@ final class ScenarioInterpreter {
     private void release(ScenarioStep step) {
         ScenarioServer server = only(step);
         server.disk().hold(false);
-        server.perform(unused -> {});
+        server.perform(_ -> {});
     }
 
     private void crash(ScenarioStep step) {

@@ -82,7 +82,7 @@ final class ScenarioServer {
                 ofRun, disk.recover(), sent::add, cluster::now, disk, this::fetch, new TranscribingMachine(), workers);
         replica = process;
         seen = process.status();
-        perform(unused -> {});
+        perform(_ -> {});
     }
 
     private void fetch(Ready.Fetch wanted) {
@@ -132,12 +132,12 @@ final class ScenarioServer {
 
     /** Finishes the oldest unfinished write, and handles the result. */
     void finishWrite() {
-        perform(unused -> cluster.transcript().add(id() + "'s disk has finished write " + disk.finishOne()));
+        perform(_ -> cluster.transcript().add(id() + "'s disk has finished write " + disk.finishOne()));
     }
 
     /** Makes the oldest unfinished write fail. */
     void failWrite() {
-        perform(unused -> disk.failOne());
+        perform(_ -> disk.failOne());
     }
 
     /**
@@ -147,7 +147,7 @@ final class ScenarioServer {
     CompletableFuture<Applied> request(String text, Function<Applied, String> formatter) {
         CompletableFuture<Applied> result = new CompletableFuture<>();
         open.add(text);
-        var unused = result.whenComplete((applied, failure) -> {
+        var _ = result.whenComplete((applied, failure) -> {
             open.remove(text);
             String outcome = failure == null
                     ? formatter.apply(applied)

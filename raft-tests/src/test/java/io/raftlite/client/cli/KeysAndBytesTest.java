@@ -306,8 +306,9 @@ class KeysAndBytesTest {
 
         assertThatThrownBy(client.get("java")::join)
                 .cause()
-                .isInstanceOfSatisfying(RaftClientException.Refused.class, refused -> assertThat(refused.hint())
-                        .contains("getBytes()"));
+                .isInstanceOfSatisfying(
+                        RaftClientException.Refused.class,
+                        refused -> assertThat(refused.hint()).contains("getBytes()"));
         assertThatThrownBy(() -> read.value("java")).hasMessageContaining("is binary");
         assertThatThrownBy(failed.failed().get(0)::value).hasMessageContaining("is binary");
         assertThat(client.compareAndSet("java", "a", "b").join()).isFalse();

@@ -24,7 +24,7 @@ final class Callback implements Runnable, AutoCloseable {
     }
 
     void attachTo(CompletableFuture<?> future) {
-        var unused = future.whenComplete((result, reason) -> {
+        var _ = future.whenComplete((result, reason) -> {
             failure = reason;
             run();
         });
@@ -75,7 +75,7 @@ final class Callback implements Runnable, AutoCloseable {
     }
 
     void onEntry(Runnable task) {
-        var unused = entered.thenRun(task);
+        var _ = entered.thenRun(task);
     }
 
     Optional<Throwable> failure() {

@@ -79,9 +79,10 @@ class CallbackIsolationTest {
                 RaftClient client = Clusters.client(proxy.url()).timeout(SECOND).build();
                 Lock lock = Lock.acquire(clusters.other, unique(), WAIT, ttl);
                 Callback callback = new Callback()) {
-            Waits.retry("a lease", Waits::isTimeout, () -> await(
-                            "a lease", client.sharedLease(NEVER).opened())
-                    .isAlive());
+            Waits.retry(
+                    "a lease",
+                    Waits::isTimeout,
+                    () -> await("a lease", client.sharedLease(NEVER).opened()).isAlive());
             Place place = client.takePlace(unique(), "me", client.sharedLease(NEVER), WAIT);
             await("the lock", place.first());
             proxy.pause();

@@ -313,7 +313,7 @@ final class CallbackTable {
 
     private static Row function(String method, BiFunction<Program, Callback, CompletableFuture<?>> call) {
         return new Row(method, t -> callback -> {
-            var unused = call.apply(t, callback);
+            var _ = call.apply(t, callback);
         });
     }
 }

@@ -35,7 +35,7 @@ class CallbackTableTest {
     Stream<DynamicTest> a_blocked_callback_stops_nothing_else(@TempDir Path directory) throws NodeException {
         Clusters clusters = new Clusters(directory);
         ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor(Waits::daemon);
-        var unused = ticks.scheduleWithFixedDelay(clusters::tick, 0, 200, TimeUnit.MILLISECONDS);
+        var _ = ticks.scheduleWithFixedDelay(clusters::tick, 0, 200, TimeUnit.MILLISECONDS);
         Map<String, Waits.Step> trials = new LinkedHashMap<>();
         for (Row row : CallbackTable.rows()) {
             for (Outcome outcome : Outcome.values()) {

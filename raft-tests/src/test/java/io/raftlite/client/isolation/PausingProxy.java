@@ -25,7 +25,7 @@ final class PausingProxy implements AutoCloseable {
 
     PausingProxy(URI node) throws IOException {
         this.node = node;
-        var unused = Waits.start(this::accept);
+        var _ = Waits.start(this::accept);
     }
 
     URI url() {
@@ -62,8 +62,8 @@ final class PausingProxy implements AutoCloseable {
             Socket near = server.accept();
             sockets.add(near);
             Socket far = new Socket(node.getHost(), node.getPort());
-            var unusedRequests = Waits.start(() -> forward(near, far));
-            var unusedResponses = Waits.start(() -> forward(far, near));
+            var _ = Waits.start(() -> forward(near, far));
+            var _ = Waits.start(() -> forward(far, near));
         }
     }
 

@@ -92,7 +92,7 @@ final class Trial implements AutoCloseable {
         CompletableFuture<?> caused = Waits.start(this::causeOutcome);
         if (outcome == Outcome.GROUP_CLOSE) {
             // The parent keeps its connections, so a request that was sent may still end with its response.
-            var unused = caused.thenRun(proxy::resume);
+            var _ = caused.thenRun(proxy::resume);
             blocked.forEach(callback -> callback.onEntry(proxy::resume));
         }
         for (Callback callback : blocked) {

@@ -119,10 +119,12 @@ public final class Waits {
         steps.forEach((name, step) -> {
             if (wanted.matcher(name).find()) {
                 CompletableFuture<?> ended = start(step, pool);
-                tests.add(DynamicTest.dynamicTest(name, () -> assertThat(
-                                ended.handle((result, failure) -> failure).get(5 * WAIT.toSeconds(), TimeUnit.SECONDS))
-                        .as(name)
-                        .doesNotThrowAnyException()));
+                tests.add(DynamicTest.dynamicTest(
+                        name,
+                        () -> assertThat(ended.handle((result, failure) -> failure)
+                                        .get(5 * WAIT.toSeconds(), TimeUnit.SECONDS))
+                                .as(name)
+                                .doesNotThrowAnyException()));
             }
         });
         pool.shutdown();

@@ -47,7 +47,7 @@ public final class BootstrapExploration {
      * @throws IllegalStateException with the violated guarantee, and the steps that lead to it
      */
     public static void check(BootstrapScope scope) {
-        var unused = of(scope);
+        var _ = of(scope);
     }
 
     /** Like {@link #check}, and returns what was explored. */

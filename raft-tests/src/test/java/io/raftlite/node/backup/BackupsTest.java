@@ -269,7 +269,7 @@ class BackupsTest {
             @Override
             public CompletableFuture<Applied> submit(ByteBuffer command) {
                 CompletableFuture<Applied> answer = super.submit(command);
-                var unused = super.submit(RestoreProtocol.begin(1));
+                var _ = super.submit(RestoreProtocol.begin(1));
                 return answer;
             }
         });

@@ -93,7 +93,7 @@ class LateRestoreCommandsTest {
         private void begin() {
             int chunks = (int) random.between(1, 3);
             backup = Long.toString(random.between(100_000, 999_999)).substring(0, chunks * CHUNK_BYTES);
-            var unused = apply(RestoreProtocol.begin(backup.length()));
+            var _ = apply(RestoreProtocol.begin(backup.length()));
             open = index;
             lastIndex = index;
             received = 0;
@@ -128,7 +128,7 @@ class LateRestoreCommandsTest {
         }
 
         private void write() {
-            var unused = apply(Notes.bytes("."));
+            var _ = apply(Notes.bytes("."));
             state += ".";
         }
 

@@ -9,7 +9,7 @@ public final class SimulatedCatalog {
     /** Returns the state after a command. Its indexes mean nothing. */
     public Catalog.State after(Catalog.State state, CatalogCommand command) {
         catalog.restore(state);
-        var unused = catalog.apply(command);
+        var _ = catalog.apply(command);
         return catalog.state();
     }
 

@@ -130,6 +130,6 @@ public class SimulatedStore implements StateMachine {
     public void restore(ApplyContext last, InputStream snapshot) throws IOException {
         machine.restore(last, snapshot);
         lastApplied = last.index();
-        var unused = query(last.timeMillis(), new Scan("", "", Integer.MAX_VALUE, Set.of()).encoded());
+        var _ = query(last.timeMillis(), new Scan("", "", Integer.MAX_VALUE, Set.of()).encoded());
     }
 }

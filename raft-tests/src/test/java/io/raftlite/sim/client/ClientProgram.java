@@ -133,7 +133,7 @@ final class ClientProgram {
     }
 
     private void attempt(String activity, Runnable step) {
-        boolean unused = SimJdk.interrupted();
+        var _ = SimJdk.interrupted();
         try {
             step.run();
             run.count("done " + activity);

@@ -40,15 +40,21 @@ final class KeyWorkload {
     }
 
     void start() {
-        program.loop("write", 2 * SECOND, () -> random.oneOf(
-                        List.<Runnable>of(this::set, this::setWithKey, this::increment, this::burst))
-                .run());
-        program.loop("compare", 3 * SECOND, () -> random.oneOf(
-                        List.<Runnable>of(this::compareAndSet, this::transaction, this::delete))
-                .run());
-        program.loop("read", 2 * SECOND, () -> random.oneOf(
-                        List.<Runnable>of(this::get, this::get, this::scan, this::readInTransaction))
-                .run());
+        program.loop(
+                "write",
+                2 * SECOND,
+                () -> random.oneOf(List.<Runnable>of(this::set, this::setWithKey, this::increment, this::burst))
+                        .run());
+        program.loop(
+                "compare",
+                3 * SECOND,
+                () -> random.oneOf(List.<Runnable>of(this::compareAndSet, this::transaction, this::delete))
+                        .run());
+        program.loop(
+                "read",
+                2 * SECOND,
+                () -> random.oneOf(List.<Runnable>of(this::get, this::get, this::scan, this::readInTransaction))
+                        .run());
         if (program.run.plan().hasGroups()) {
             program.loop("machine", 3 * SECOND, this::useRegister);
         }
@@ -104,8 +110,10 @@ final class KeyWorkload {
     private void increment() {
         StoreLedger store = program.anyStore();
         String summand = writes.next();
-        long sum = write("increment", summand, () -> program.client(store)
-                .increment(store.data() + WriteChecker.COUNTER, Long.parseLong(summand)));
+        long sum = write(
+                "increment",
+                summand,
+                () -> program.client(store).increment(store.data() + WriteChecker.COUNTER, Long.parseLong(summand)));
         require(writes.acknowledged(summand).value().equals(Long.toString(sum)), "increment " + summand, sum);
     }
 
@@ -145,7 +153,7 @@ final class KeyWorkload {
                 values.stream().map(value -> client.set(anyKey(store), value)).toList();
         CompletableFuture<Void> all = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new));
         try {
-            var unused = program.call("burst", () -> all);
+            var _ = program.call("burst", () -> all);
         } finally {
             for (int i = 0; i < values.size() && all.isDone(); i++) {
                 judge(values.get(i), results.get(i));
@@ -208,13 +216,16 @@ final class KeyWorkload {
         String second = writes.next();
         long from = store.index();
         long version = versionAt(store, key, from - random.between(0, 2));
-        TransactionResult result = write("transaction", first, () -> program.client(store)
-                .transaction()
-                .ifVersion(key, version)
-                .get(other)
-                .set(key, first)
-                .set(store.data() + "second", second)
-                .submit());
+        TransactionResult result = write(
+                "transaction",
+                first,
+                () -> program.client(store)
+                        .transaction()
+                        .ifVersion(key, version)
+                        .get(other)
+                        .set(key, first)
+                        .set(store.data() + "second", second)
+                        .submit());
         if (result.isDone()) {
             long index = result.index();
             require(

@@ -50,10 +50,16 @@ final class LockWorkload {
         program.maybe("keep", this::keepLock);
         program.loop("lock", 2 * SECOND, this::lock);
         program.loop("rival", 4 * SECOND, this::lock);
-        program.loop("share", 3 * SECOND, () -> random.oneOf(List.<Runnable>of(this::permit, this::read, this::write))
-                .run());
-        program.loop("lease", 6 * SECOND, () -> random.oneOf(List.<Runnable>of(this::lease, this::lease, this::loseKey))
-                .run());
+        program.loop(
+                "share",
+                3 * SECOND,
+                () -> random.oneOf(List.<Runnable>of(this::permit, this::read, this::write))
+                        .run());
+        program.loop(
+                "lease",
+                6 * SECOND,
+                () -> random.oneOf(List.<Runnable>of(this::lease, this::lease, this::loseKey))
+                        .run());
         program.loop("elect", 3 * SECOND, this::elect);
         program.maybe("register", this::register);
     }
@@ -110,7 +116,7 @@ final class LockWorkload {
                             || !run.progress().mustKeepLeases(program.host),
                     () -> "a lease is lost although a majority works: " + held.what);
         });
-        var unused = claim.ask();
+        var _ = claim.ask();
         return () -> {
             boolean isHeld = claim.ask();
             run.count(ClientSituation.LEASE_EXPIRED_UNDER_A_HOLDER, !held.isTrue.getAsBoolean());
@@ -173,9 +179,11 @@ final class LockWorkload {
         boolean isDone = run.writes()
                 .attempt(
                         value,
-                        () -> program.call("fenced write", () -> lock.transaction()
-                                .set(store.data() + "fenced", value)
-                                .submit()))
+                        () -> program.call(
+                                "fenced write",
+                                () -> lock.transaction()
+                                        .set(store.data() + "fenced", value)
+                                        .submit()))
                 .isDone();
         run.count(ClientSituation.FENCED_WRITE_REFUSED, !isDone);
         if (!isDone) {
@@ -227,8 +235,8 @@ final class LockWorkload {
         RaftClient client = program.client(store);
         String key = store.key("leased/" + run.writes().next());
         try (Lease lease = client.lease(anyTtl())) {
-            var unused = program.call("open a lease", lease::opened);
-            var unusedSet = program.call(
+            var _ = program.call("open a lease", lease::opened);
+            var _ = program.call(
                     "set with a lease",
                     () -> client.transaction().set(key, "", lease).submit());
             hold(new Held(key, lease.ttl(), lease::isAlive, lease::onLost, () -> store.has(key)), () -> {
@@ -248,7 +256,7 @@ final class LockWorkload {
         RaftClient client = program.client(store);
         String name = store.key(LOCKS + program.name());
         try (Lock lock = acquire(wait -> Lock.acquire(client, name, wait))) {
-            var unused = program.call("delete", () -> client.delete(HolderChecker.key(name, lock.token())));
+            var _ = program.call("delete", () -> client.delete(HolderChecker.key(name, lock.token())));
             long deletedNanos = run.now();
             program.require(
                     ClientRule.LOCKS,
@@ -311,7 +319,7 @@ final class LockWorkload {
             requirePublished.run();
             if (random.happens(0.2)) {
                 claim.drop();
-                var unused = program.call("delete", () -> program.client(store).delete(key));
+                var _ = program.call("delete", () -> program.client(store).delete(key));
                 requirePublished.run();
                 run.count(ClientSituation.DELETED_REGISTRATION_CAME_BACK, true);
             }

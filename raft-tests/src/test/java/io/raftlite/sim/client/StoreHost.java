@@ -61,7 +61,7 @@ final class StoreHost extends SimNode {
             firstGroup = firstGroup == null ? group : firstGroup;
         }
         StoreLedger register = run.second().has(this) ? run.second().ledger() : run.ledgerOf(SimRegister.KEY);
-        var unused = groups.group(SimRegister.GROUP, new SimRegister(register));
+        var _ = groups.group(SimRegister.GROUP, new SimRegister(register));
         closer = groups::close;
     }
 

@@ -96,8 +96,9 @@ final class WatchChecker implements Consumer<KeyChange> {
                 .toList();
         return changes.stream().anyMatch(change -> change.index() == event.index())
                 || (event.value().isEmpty()
-                        && store.anyStateSince(event.index(), at -> store.valueAt(event.key(), at)
-                                .isEmpty())
+                        && store.anyStateSince(
+                                event.index(),
+                                at -> store.valueAt(event.key(), at).isEmpty())
                         && changes.stream().anyMatch(change -> change.index() > after && mayMerge(change.index())));
     }
 

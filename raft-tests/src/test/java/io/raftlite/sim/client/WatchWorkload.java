@@ -44,7 +44,7 @@ final class WatchWorkload {
         try {
             Watch watch = call.get();
             checker.begun(watch.index());
-            var unused = watch.failure()
+            var _ = watch.failure()
                     .thenAccept(reason -> program.require(
                             ClientRule.WATCHES,
                             program.isClosed() || checker.mayEndAt(watch.index()),
@@ -132,7 +132,7 @@ final class WatchWorkload {
             Watch resumed =
                     begin(store, prefix, next, () -> program.client(store).watchPrefix(prefix, position, next));
             program.run.count(ClientSituation.WATCH_RESUMED_FROM_A_POSITION, true);
-            var unused = follow(resumed, next);
+            var _ = follow(resumed, next);
         }
     }
 

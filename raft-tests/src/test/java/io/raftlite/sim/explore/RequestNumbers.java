@@ -12,13 +12,12 @@ final class RequestNumbers {
 
     /** Returns the number of the {@code count}-th request of a kind, counted from 0. */
     static long number(ActionKind kind, int count) {
-        int group =
-                switch (kind) {
-                    case PROPOSE -> 0;
-                    case READ -> 1;
-                    case CHANGE -> 2;
-                    default -> 3;
-                };
+        int group = switch (kind) {
+            case PROPOSE -> 0;
+            case READ -> 1;
+            case CHANGE -> 2;
+            default -> 3;
+        };
         return (long) group * EACH + count;
     }
 

@@ -36,7 +36,7 @@ record ServerState(
 
     static ServerState of(NodeId id, int run, Raft core, ManualClock clock, DiskState disk) {
         // Ask for the next deadline, as a real event loop does after each iteration: the call changes the core's state.
-        long unused = core.nextDeadlineNanos();
+        var _ = core.nextDeadlineNanos();
         long coreHash = core.stateHash();
         long hash = Hash.with(Hash.with(disk.hash(), run), coreHash);
         return new ServerState(id, run, core, clock, disk, core.status(), coreHash, hash);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /** A machine of a {@link SimRun}, with its clock and disk. It runs one process at a time; only a {@link SimNode} listens. */
+@SuppressWarnings("this-escape") // Its parts only keep the reference.
 public class ProcessHost implements SimMachine {
     public final Lots random;
 

@@ -27,7 +27,6 @@ public record Redirects(
     static final Redirects OF_NODES = new Redirects(
             Set.of(
                     "io/raftlite/node/cli/LogSetup",
-                    "io/raftlite/node/engine/InliningLimits",
                     "io/raftlite/node/port/HttpServer",
                     "io/raftlite/node/metrics/SystemLoad",
                     "io/raftlite/node/storage/DataDirectory",

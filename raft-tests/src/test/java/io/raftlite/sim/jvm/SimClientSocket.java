@@ -71,7 +71,7 @@ final class SimClientSocket extends Socket implements Connection {
                     return checkIdle();
                 }
                 Buffer read = new Buffer();
-                long unused = connection.read(read, count, upgrade::isCanceled, timeoutMillis * MILLI);
+                long _ = connection.read(read, count, upgrade::isCanceled, timeoutMillis * MILLI);
                 return read.read(into, offset, count);
             }
         };

@@ -28,6 +28,7 @@ import okio.Buffer;
  *            receive ◀──────── sendBack ── respond
  * </pre>
  */
+@SuppressWarnings("this-escape") // Its parts only keep the reference.
 public class SimConnection {
     private static final long RETRANSMISSION_NANOS = 200 * MILLI;
     private static final int SHOWN_BYTES = 240;

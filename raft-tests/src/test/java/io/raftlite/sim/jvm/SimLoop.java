@@ -39,7 +39,7 @@ public final class SimLoop {
         if (dueNanos < alarmNanos) {
             long atNanos = dueNanos;
             alarmNanos = atNanos;
-            var unused = thread.schedule(() -> ring(atNanos), atNanos - SimJvm.nanoTime(), TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(() -> ring(atNanos), atNanos - SimJvm.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 

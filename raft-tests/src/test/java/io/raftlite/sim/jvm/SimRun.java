@@ -20,6 +20,7 @@ import okhttp3.Request;
  * One run of whole nodes and shipped clients: their machines, threads and network, and the trace and the counts that a search prints. A
  * subclass adds a script, faults and checks. A {@link SeedRunner} loads and runs it, and everything follows from its seed.
  */
+@SuppressWarnings("this-escape") // Its parts only keep the reference.
 public abstract class SimRun implements SimWorld {
     public static final long MILLI = 1_000_000;
     public static final long SECOND = 1_000 * MILLI;

@@ -211,6 +211,7 @@ public final class SimThreads {
         await(() -> false, nanos);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static int indexOf(List<Object> monitors, Object monitor) {
         for (int i = 0; i < monitors.size(); i++) {
             if (monitors.get(i) == monitor) {
@@ -237,6 +238,7 @@ public final class SimThreads {
     }
 
     /** Waits without a monitor that the task holds. */
+    @SuppressWarnings("ReferenceEquality")
     static void releasing(Object monitor, Runnable wait) {
         List<Object> before = List.copyOf(held);
         held.removeIf(other -> other == monitor);

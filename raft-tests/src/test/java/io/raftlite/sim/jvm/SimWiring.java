@@ -17,7 +17,6 @@ import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import okhttp3.Call;
 import okhttp3.Response;
 
@@ -57,7 +56,7 @@ public final class SimWiring {
         SimNode sender = host();
         SimJvm own = SimJvm.current();
         CompletableFuture<String> result = catalog.submit(command);
-        var unused = result.thenAccept(refusal -> {
+        var _ = result.thenAccept(refusal -> {
             if (refusal.isEmpty()) {
                 sender.acknowledged(own, command);
             }
@@ -87,7 +86,4 @@ public final class SimWiring {
     public static String remark() {
         return "";
     }
-
-    /** Replaces {@code InliningLimits.count}, which changes the compiler of the whole test. */
-    public static void count(Executor background) {}
 }

@@ -92,12 +92,12 @@ final class LateSenders {
         old.sentAgain(command);
         run.count(LifecycleSituation.OLD_COMMAND_SENT, true);
         catalog.host.jvm().enter(() -> {
-            var unused = node.submit(old.encode(command));
+            var _ = node.submit(old.encode(command));
         });
         if (freesFixedName(command)) {
             // The node soon corrects its registration, so a random create would seldom find the name free.
             NodeId other = run.operator().anyNodeBut(NodeId.of(((CatalogCommand.Register) command).node()));
-            var unused = client.create(run.settings().fixedName(), List.of(other));
+            var _ = client.create(run.settings().fixedName(), List.of(other));
         }
     }
 

@@ -129,14 +129,15 @@ final class LifecycleDoctor {
     private void repair() {
         GroupHistory root = checker.root();
         for (NodeId node : checker.nodes()) {
-            boolean isBarred = operator.liveGroups().stream().anyMatch(group -> group.committed
-                    .member(node)
-                    .filter(Member::isBarred)
-                    .isPresent());
+            boolean isBarred = operator.liveGroups().stream()
+                    .anyMatch(group -> group.committed
+                            .member(node)
+                            .filter(Member::isBarred)
+                            .isPresent());
             if ((isBarred || hasUnreadableUnboundCopy(node)) && resumed.add(node)) {
                 advise("repair " + node);
                 run.count(LifecycleSituation.Rare.UNBOUND_FOUNDER_REPAIRED, !isBarred);
-                var unused = run.repairs().repair(node, () -> false);
+                var _ = run.repairs().repair(node, () -> false);
                 return;
             }
         }

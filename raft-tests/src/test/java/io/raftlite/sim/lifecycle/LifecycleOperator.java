@@ -93,23 +93,22 @@ final class LifecycleOperator {
 
     private void execute(Operation operation, String name) {
         Optional<GroupEntry> group = catalog().group(name);
-        boolean isDone =
-                switch (operation) {
-                    case CREATE -> (group.isEmpty() || random.happens(0.2)) && create(name);
-                    case MOVE -> move(group.orElseThrow(), checker.nodes());
-                    case MOVE_BACK -> move(group.orElseThrow(), formerMembers(group.orElseThrow()));
-                    case CANCEL -> cancel(group.orElseThrow());
-                    case DELETE -> client.delete(name);
-                    case CREATE_AGAIN -> client.delete(name) && create(name);
-                    case CHANGE_GROUP -> changeMembers(history(group.orElseThrow()), checker.nodes());
-                    case CHANGE_CLUSTER -> changeMembers(checker.root(), installed());
-                    case ADD_NODE -> addNode().isPresent();
-                    case REMOVE_NODE -> checker.nodes().size() > 2 && remove(victim());
-                    case REPLACE_NODE -> replace(victim());
-                    case WIPE -> wipeAny();
-                    case DAMAGE_FILE -> damage(run.host(random.oneOf(installed())));
-                    case REINSTALL_NODE -> reinstall();
-                };
+        boolean isDone = switch (operation) {
+            case CREATE -> (group.isEmpty() || random.happens(0.2)) && create(name);
+            case MOVE -> move(group.orElseThrow(), checker.nodes());
+            case MOVE_BACK -> move(group.orElseThrow(), formerMembers(group.orElseThrow()));
+            case CANCEL -> cancel(group.orElseThrow());
+            case DELETE -> client.delete(name);
+            case CREATE_AGAIN -> client.delete(name) && create(name);
+            case CHANGE_GROUP -> changeMembers(history(group.orElseThrow()), checker.nodes());
+            case CHANGE_CLUSTER -> changeMembers(checker.root(), installed());
+            case ADD_NODE -> addNode().isPresent();
+            case REMOVE_NODE -> checker.nodes().size() > 2 && remove(victim());
+            case REPLACE_NODE -> replace(victim());
+            case WIPE -> wipeAny();
+            case DAMAGE_FILE -> damage(run.host(random.oneOf(installed())));
+            case REINSTALL_NODE -> reinstall();
+        };
         if (isDone) {
             run.count("operation " + operation);
         }
@@ -188,7 +187,7 @@ final class LifecycleOperator {
         }
         GroupEntry group = random.oneOf(groups);
         NodeId to = prefer(checker.nodes(), other -> !group.members().has(other.value()), 1);
-        var unused = random.happens(0.75)
+        var _ = random.happens(0.75)
                 ? client.move(group.name(), node.value(), to.value())
                 : client.delete(group.name());
     }

@@ -80,15 +80,13 @@ final class LifecyclePlacement {
     }
 
     private void execute(Operation operation) {
-        boolean isDone =
-                switch (operation) {
-                    case CREATE_REPLICAS -> create();
-                    case REBALANCE -> repeat(this::rebalance);
-                    case GROW -> run.operator().addNode().isPresent() && evenOut();
-                    case SHRINK ->
-                        checker.nodes().size() > 3 && shrink(run.operator().victim());
-                    case CHANGE_ZONE -> changeZone() && evenOut();
-                };
+        boolean isDone = switch (operation) {
+            case CREATE_REPLICAS -> create();
+            case REBALANCE -> repeat(this::rebalance);
+            case GROW -> run.operator().addNode().isPresent() && evenOut();
+            case SHRINK -> checker.nodes().size() > 3 && shrink(run.operator().victim());
+            case CHANGE_ZONE -> changeZone() && evenOut();
+        };
         if (isDone) {
             run.count("operation " + operation);
         }

@@ -165,10 +165,13 @@ final class LifecycleProgram {
             }
             if (!own.hasEnded()) {
                 // The node would catch the violation.
-                run.eventQueue().in(0, () -> run.splitChecker()
-                        .ifPresentOrElse(
-                                split -> split.applied(host, step),
-                                () -> run.checker().data().applied(host, step)));
+                run.eventQueue()
+                        .in(
+                                0,
+                                () -> run.splitChecker()
+                                        .ifPresentOrElse(
+                                                split -> split.applied(host, step),
+                                                () -> run.checker().data().applied(host, step)));
             }
         });
         machines.put(name, list);

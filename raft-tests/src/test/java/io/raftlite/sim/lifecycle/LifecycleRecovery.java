@@ -171,7 +171,7 @@ final class LifecycleRecovery {
         for (int tries = 0;
                 (hasLearners || missesMove) && tries < 3 && checker.nodes().size() < 5;
                 tries++) {
-            var unused = run.operator().addNode();
+            var _ = run.operator().addNode();
         }
         List<NodeId> candidates = new ArrayList<>(healthyNodes());
         int half = checker.nodes().size() / 2;
@@ -227,7 +227,7 @@ final class LifecycleRecovery {
         if (hasGroups) {
             // A delete waits for the absent nodes, which would catch up then.
             run.eventQueue().in(0, () -> {
-                var unused = client.delete(DELETED);
+                var _ = client.delete(DELETED);
             });
         }
         run.threads().sleep(2 * SECOND);

@@ -85,7 +85,7 @@ final class LifecycleReleases {
             workload.writeOfVersion(copy, version);
         } else {
             copy.host.jvm().enterIn(0, () -> {
-                var unused = node.raiseVersion(version);
+                var _ = node.raiseVersion(version);
             });
         }
     }

@@ -158,7 +158,7 @@ final class LifecycleRepairs {
     private void keepWriting() {
         List<GroupCopy> copies = workload.runningCopies();
         if (isActive && !copies.isEmpty()) {
-            var unused = workload.write(random.oneOf(copies), false);
+            var _ = workload.write(random.oneOf(copies), false);
             copies.stream().filter(checker.oldCopies()::hasProof).forEach(workload::readStale);
         }
         if (isActive) {
@@ -363,8 +363,11 @@ final class LifecycleRepairs {
             run.note(() -> "doctor says: " + text);
             // The advice about zones removes sound voters on purpose.
             boolean givesUp = !finding.what().contains("zone")
-                    && GIVING_UP.matcher(advice).results().anyMatch(lost -> sound.stream()
-                            .anyMatch(node -> lost.group(1).contains(node.value())));
+                    && GIVING_UP
+                            .matcher(advice)
+                            .results()
+                            .anyMatch(lost -> sound.stream()
+                                    .anyMatch(node -> lost.group(1).contains(node.value())));
             checker.require(!givesUp, checker.root(), "doctor advises giving up a sound member", text);
         }
         findings.removeIf(finding -> !COMMAND.matcher(finding.adviceForShell()).find());

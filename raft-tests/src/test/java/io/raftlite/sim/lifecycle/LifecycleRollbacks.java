@@ -142,14 +142,12 @@ final class LifecycleRollbacks {
         Optional<MachineImage> image = take(host);
         GroupHistory group =
                 run.operator().history(checker.catalogs().latest().group(GROUP).orElseThrow());
-        boolean isDone =
-                switch (change) {
-                    case MOVE ->
-                        client.move(GROUP, host.id().value(), (isAlone ? three.get(1) : others.get(0)).value());
-                    case GROW -> three.stream().skip(1).allMatch(node -> client.members(group, "add", node, ""));
-                    case CREATE_AGAIN -> client.delete(GROUP) && client.create(GROUP, three);
-                    default -> client.delete(GROUP);
-                };
+        boolean isDone = switch (change) {
+            case MOVE -> client.move(GROUP, host.id().value(), (isAlone ? three.get(1) : others.get(0)).value());
+            case GROW -> three.stream().skip(1).allMatch(node -> client.members(group, "add", node, ""));
+            case CREATE_AGAIN -> client.delete(GROUP) && client.create(GROUP, three);
+            default -> client.delete(GROUP);
+        };
         return image.filter(taken -> isDone);
     }
 

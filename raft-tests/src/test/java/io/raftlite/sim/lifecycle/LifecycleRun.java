@@ -240,8 +240,9 @@ public final class LifecycleRun extends SimRun {
 
     private void checkLiveness() {
         // A pause cannot be cut short.
-        hosts.values().forEach(host -> threads()
-                .sleep(host.pausedUntilNanos() - eventQueue().now()));
+        hosts.values()
+                .forEach(host ->
+                        threads().sleep(host.pausedUntilNanos() - eventQueue().now()));
         long calmNanos = eventQueue().now();
         if (checker.root() != null && random.happens(0.25)) {
             checkLivenessWithout(host(random.oneOf(checker.nodes())));
@@ -276,7 +277,7 @@ public final class LifecycleRun extends SimRun {
                             - eventQueue().now());
         }
         for (GroupCopy copy : workload.runningCopies()) {
-            var unused = workload.write(copy, false);
+            var _ = workload.write(copy, false);
         }
         threads().sleep(SECOND);
     }

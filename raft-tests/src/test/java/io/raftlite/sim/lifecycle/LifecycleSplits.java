@@ -89,7 +89,7 @@ final class LifecycleSplits {
     /** Chooses the sides, and returns whether the cluster is fit for a split. */
     private boolean prepare() {
         for (int voters = run.checker().root().committed.voters().size(); voters < 3; voters++) {
-            var unused = run.operator().addNode();
+            var _ = run.operator().addNode();
         }
         LifecycleDoctor doctor = new LifecycleDoctor(run);
         if (!run.repairs().awaitOrdinaryRest(doctor)) {
@@ -105,7 +105,7 @@ final class LifecycleSplits {
         List<NodeId> on =
                 List.of(survivors.get(0).id(), old.get(0).id(), old.get(1).id());
         if (!run.settings().isPlain()) {
-            var unused = run.operator()
+            var _ = run.operator()
                     .client()
                     .create(GROUP, on.subList(run.standby().isPresent() ? 1 : 0, 3));
         }
@@ -308,15 +308,17 @@ final class LifecycleSplits {
     }
 
     private void awaitSurvivorsLeader() {
-        faults.repeat("a survivor has no leader", () -> survivors.stream()
-                .allMatch(host -> host.program() != null
-                        && host.program().hasLeader(run.checker().root())));
+        faults.repeat(
+                "a survivor has no leader",
+                () -> survivors.stream()
+                        .allMatch(host -> host.program() != null
+                                && host.program().hasLeader(run.checker().root())));
     }
 
     private void useOldSide() {
         for (LifecycleHost host : old) {
             GroupHistory group = random.oneOf(groups);
-            var unused = random.happens(0.7) ? production.write(host, group) : production.read(host, group, true);
+            var _ = random.happens(0.7) ? production.write(host, group) : production.read(host, group, true);
         }
     }
 

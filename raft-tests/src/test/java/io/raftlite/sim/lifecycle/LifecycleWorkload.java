@@ -62,7 +62,7 @@ final class LifecycleWorkload {
         if (run.hasFaults() && !leader.group.name.equals(Catalog.NAME) && random.happens(0.7)) {
             run.eventQueue().in(0, () -> {
                 if (leader.runs()) {
-                    var unused = write(leader, false);
+                    var _ = write(leader, false);
                 }
             });
         }
@@ -72,7 +72,7 @@ final class LifecycleWorkload {
     void use(GroupCopy copy) {
         double identified = run.settings().disasters().identified();
         if (identified == 0 || !isInFirstLog(copy) || !random.happens(identified)) {
-            var unused = write(copy, random.happens(0.3));
+            var _ = write(copy, random.happens(0.3));
         } else if (random.happens(0.25)) {
             repeat(copy);
         } else {
@@ -90,7 +90,7 @@ final class LifecycleWorkload {
         Long session = sessions.get(copy.group);
         boolean hasKey = random.happens(0.5);
         if (!hasKey && session == null) {
-            var unused = call(copy, node::register, opened -> sessions.put(copy.group, opened.index()));
+            var _ = call(copy, node::register, opened -> sessions.put(copy.group, opened.index()));
             return;
         }
         long number = ++written;
@@ -133,8 +133,7 @@ final class LifecycleWorkload {
             if (write.origin instanceof Origin.Keyed && run.checker().data().inherits(state, backup, write.number)) {
                 run.note(() -> copy + " gets " + write + " of its backup");
                 run.count(LifecycleSituation.WRITE_OF_A_BACKUP_REPEATED, true);
-                var unused =
-                        call(copy, () -> calls.submit(NumberList.command(write.number), write.origin), applied -> {});
+                var _ = call(copy, () -> calls.submit(NumberList.command(write.number), write.origin), applied -> {});
             }
         }
     }
@@ -151,7 +150,7 @@ final class LifecycleWorkload {
                         }
                     }
                 });
-        var unused = call(copy, submit, acknowledgement(copy, write.number));
+        var _ = call(copy, submit, acknowledgement(copy, write.number));
     }
 
     /**
@@ -172,7 +171,7 @@ final class LifecycleWorkload {
     /** Sends a write to each copy of a node. */
     void writeAt(LifecycleHost host) {
         runningCopies().stream().filter(copy -> copy.host == host).forEach(copy -> {
-            var unused = write(copy, false);
+            var _ = write(copy, false);
         });
     }
 
@@ -180,14 +179,14 @@ final class LifecycleWorkload {
     void readStale(GroupCopy copy) {
         Calls calls = copy.node.served().calls();
         Runnable check = run.checker().oldCopies().serves(copy);
-        var unused = call(copy, () -> calls.read(NumberList.command(0), Consistency.STALE, 0), applied -> check.run());
+        var _ = call(copy, () -> calls.read(NumberList.command(0), Consistency.STALE, 0), applied -> check.run());
     }
 
     /** Sends a new write that needs a version. */
     void writeOfVersion(GroupCopy copy, int version) {
         long number = ++written;
         Calls calls = copy.node.served().calls();
-        var unused = call(copy, () -> calls.submit(NumberList.command(number, version)), acknowledgement(copy, number));
+        var _ = call(copy, () -> calls.submit(NumberList.command(number, version)), acknowledgement(copy, number));
     }
 
     private Consumer<Applied> acknowledgement(GroupCopy copy, long number) {
@@ -206,7 +205,7 @@ final class LifecycleWorkload {
     void read(GroupCopy copy) {
         RaftNode node = copy.node;
         Consumer<NumberList.Summary> check = run.checker().data().reads(copy);
-        var unused = call(copy, () -> node.served().calls().read(NumberList.command(0)), applied -> {
+        var _ = call(copy, () -> node.served().calls().read(NumberList.command(0)), applied -> {
             run.count(LifecycleSituation.READ, true);
             check.accept(NumberList.Summary.of(applied.result()));
         });
@@ -217,7 +216,7 @@ final class LifecycleWorkload {
         CompletableFuture<Boolean> isDone = new CompletableFuture<>();
         SimJvm jvm = copy.host.jvm();
         jvm.enterIn(0, () -> {
-            var unused = call.get().whenComplete((applied, failure) -> {
+            var _ = call.get().whenComplete((applied, failure) -> {
                 if (failure == null && !jvm.hasEnded()) {
                     // Check in an event of its own, because a future would swallow the violation.
                     run.eventQueue().in(0, () -> check.accept(applied));

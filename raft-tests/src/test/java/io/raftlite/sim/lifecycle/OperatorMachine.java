@@ -80,7 +80,7 @@ final class OperatorMachine extends ProcessHost {
     void sendLater(NodeId node, SimHttp.Message request) {
         run.eventQueue().in(random.between(0, 30 * SimRun.SECOND), () -> {
             if (run.hasFaults()) {
-                var unused = run.http().send(proxy, node, request, 60 * SimRun.SECOND);
+                var _ = run.http().send(proxy, node, request, 60 * SimRun.SECOND);
             }
         });
     }

@@ -126,9 +126,9 @@ final class SplitWorkload extends ProcessHost {
             String path = run.settings().isPlain() || random.happens(0.5)
                     ? LifecycleClient.prefix(group) + ApiRoute.CLUSTER.path()
                     : ApiRoute.GROUPS_OF_NODE.path();
-            var unused = send(node, new SimHttp.Message("GET", path, Headers.of(), new byte[0]));
+            var _ = send(node, new SimHttp.Message("GET", path, Headers.of(), new byte[0]));
         }
-        var unused = random.happens(0.7) ? write(node, group) : read(node, group, random.happens(0.3));
+        var _ = random.happens(0.7) ? write(node, group) : read(node, group, random.happens(0.3));
     }
 
     /** Sends a new write to one node, and returns whether it was acknowledged; blocks. */

@@ -51,7 +51,7 @@ public final class PortProbes {
         if (ports.size() >= MAX_NODES && !ports.containsKey(node)) {
             ports.values().removeIf(other -> !other.isInFlight);
         }
-        return ports.computeIfAbsent(node, unused -> new Port());
+        return ports.computeIfAbsent(node, _ -> new Port());
     }
 
     /** Returns what recent probes have shown about the node at an address, and starts another one if that is due. */

@@ -131,7 +131,7 @@ public final class DataDirectory implements AutoCloseable {
             if (group == null) {
                 GroupsDirectory.requireComplete(disk);
                 WriteAheadLog log = recover(disk, identity, name, tailBytes, segmentBytes, null);
-                var unused = diskFailure.thenAccept(log::halt);
+                var _ = diskFailure.thenAccept(log::halt);
                 return new DataDirectory(directory, lock::close, identity, isNew, proofs, log, diskFailure);
             }
             WriteAheadLog log = group.open(
@@ -185,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
                     requireSame(birth, data.identity());
                     requireNotCondemned(directory);
                     data.requireUsable();
-                    var unused = OutdatedFile.readAll(
+                    var _ = OutdatedFile.readAll(
                             new FileDisk(directory), data.identity().cluster());
                     return Optional.of(data.birth());
                 }
@@ -333,7 +333,7 @@ public final class DataDirectory implements AutoCloseable {
             if (lock != null) {
                 lock.close();
             }
-        } catch (IOException unused) {
+        } catch (IOException _) {
             // The lock ends with the process at the latest.
         }
     }
@@ -537,7 +537,7 @@ public final class DataDirectory implements AutoCloseable {
     void markBinding() throws IOException {
         IdentityFile next = identity.asBinding();
         if (!next.equals(identity)) {
-            var unused = replace(next);
+            var _ = replace(next);
             identity = next;
         }
     }

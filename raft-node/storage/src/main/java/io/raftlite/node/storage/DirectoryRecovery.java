@@ -109,7 +109,7 @@ public final class DirectoryRecovery {
             SnapshotMeta base = state.base();
             EntryId last = new EntryId(index, last(state).term());
             IdentityFile identity = data.identity();
-            var unused = data.replace(new IdentityFile(
+            var _ = data.replace(new IdentityFile(
                     identity.birth(),
                     identity.incarnation(),
                     identity.recovery().map(done -> done.endingAt(last))));

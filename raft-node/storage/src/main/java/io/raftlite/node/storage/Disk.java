@@ -84,7 +84,7 @@ interface Disk {
      * @throws ReplacedFileException if another file has it
      */
     default void requireSameFile(String name) throws IOException {
-        var unused = writtenAt(name);
+        var _ = writtenAt(name);
     }
 
     /** Like {@link #requireSameFile} for the current segment, but cheap enough for each fsync. Does nothing on Windows. */

@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
 record DiskMachine(LongSupplier currentTimeMillis, Clock clock, LongSupplier freeBytes, LongSupplier totalBytes) {
     static DiskMachine of(Path directory) {
         return new DiskMachine(
-                System::currentTimeMillis, System::nanoTime, () -> DiskSpace.bytes(directory), () -> directory
-                        .toFile()
-                        .getTotalSpace());
+                System::currentTimeMillis,
+                System::nanoTime,
+                () -> DiskSpace.bytes(directory),
+                () -> directory.toFile().getTotalSpace());
     }
 }

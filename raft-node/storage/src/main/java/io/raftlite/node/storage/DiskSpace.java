@@ -138,7 +138,7 @@ final class DiskSpace {
     private static void deleteQuietly(Path file) {
         try {
             Files.deleteIfExists(file);
-        } catch (IOException unused) {
+        } catch (IOException _) {
             // The next start removes it.
         }
     }

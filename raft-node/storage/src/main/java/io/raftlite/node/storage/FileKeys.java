@@ -99,7 +99,7 @@ final class FileKeys {
 
     /** Remembers a key if the file still has it. Returns false if not, or if another thread has remembered another key. */
     boolean rememberIfUnchanged(String name, Object key) throws IOException {
-        return key.equals(source.key(directory.resolve(name))) && key.equals(keys.computeIfAbsent(name, unused -> key));
+        return key.equals(source.key(directory.resolve(name))) && key.equals(keys.computeIfAbsent(name, _ -> key));
     }
 
     void forget(String name) {

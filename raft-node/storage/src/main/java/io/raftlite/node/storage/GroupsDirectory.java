@@ -126,10 +126,10 @@ public final class GroupsDirectory implements AutoCloseable {
                 sizes.checkpointBytes,
                 sizes.heapBytes,
                 () -> checkpointer.execute(this::checkpoint));
-        var unusedHalt = shared.diskFailure().thenAccept(cause -> logs.values().forEach(group -> group.halt(cause)));
+        var _ = shared.diskFailure().thenAccept(cause -> logs.values().forEach(group -> group.halt(cause)));
         // Starts the fsync thread now, because the system may refuse a new thread later.
         fsyncExecutor.execute(() -> {});
-        var unused = checkpointer.scheduleWithFixedDelay(
+        var _ = checkpointer.scheduleWithFixedDelay(
                 this::checkpointPeriodically, 0, sizes.checkpointInterval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -162,7 +162,7 @@ public final class GroupsDirectory implements AutoCloseable {
     /** Checks whether {@link #open} would accept the directory of a node, as {@link DataDirectory#check} does. */
     public static void check(Path data) throws StorageException {
         requireNotPlain(data);
-        var unused = DataDirectory.check(data.resolve(SHARED), SharedLog.BIRTH);
+        var _ = DataDirectory.check(data.resolve(SHARED), SharedLog.BIRTH);
     }
 
     /**

@@ -89,29 +89,32 @@ final class LogWorker {
         long sequence = written;
         try {
             for (Work work : batch) {
-                if (work instanceof Work.Write write) {
-                    sequence = write.persist().sequence();
-                    append(write.persist());
-                } else if (work instanceof Work.Compact compact) {
-                    sync();
-                    retryWhileFull(() -> writer.compact(compact.index()));
-                } else if (work instanceof Work.TrimSpares) {
-                    retryWhileFull(writer::trimSpares);
-                } else if (work instanceof Work.Read read) {
-                    if (!load(read.load())) {
+                switch (work) {
+                    case Work.Write write -> {
+                        sequence = write.persist().sequence();
+                        append(write.persist());
+                    }
+                    case Work.Compact compact -> {
+                        sync();
+                        retryWhileFull(() -> writer.compact(compact.index()));
+                    }
+                    case Work.TrimSpares _ -> retryWhileFull(writer::trimSpares);
+                    case Work.Read read -> {
+                        if (!load(read.load())) {
+                            return Optional.empty();
+                        }
+                    }
+                    case Work.Halt halt -> throw halt.cause();
+                    case Work.CheckFiles _ -> writer.checkFiles();
+                    case Work.MarkEnd _ -> {
+                        sync();
+                        end();
+                    }
+                    default -> {
+                        sync();
+                        end();
                         return Optional.empty();
                     }
-                } else if (work instanceof Work.Halt halt) {
-                    throw halt.cause();
-                } else if (work instanceof Work.CheckFiles) {
-                    writer.checkFiles();
-                } else if (work instanceof Work.MarkEnd) {
-                    sync();
-                    end();
-                } else {
-                    sync();
-                    end();
-                    return Optional.empty();
                 }
             }
             return Optional.of(beginSync());

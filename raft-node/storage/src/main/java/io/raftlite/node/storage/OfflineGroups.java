@@ -63,7 +63,7 @@ public final class OfflineGroups implements AutoCloseable {
             return !Files.isDirectory(directory);
         }
         try {
-            var unused = DataDirectory.requireUnused(new DryRunDisk(new FileDisk(directory), List.of()));
+            var _ = DataDirectory.requireUnused(new DryRunDisk(new FileDisk(directory), List.of()));
             return true;
         } catch (IOException used) {
             return false;

@@ -172,7 +172,7 @@ final class SharedLog {
             public void checkFiles() throws IOException {
                 synchronized (writer) {
                     requireWorkingDisk();
-                    var unused = tryUnlessFull(writer::checkFiles);
+                    var _ = tryUnlessFull(writer::checkFiles);
                     snapshots.check().step();
                 }
             }

@@ -172,7 +172,7 @@ final class SpareFiles implements AutoCloseable {
             if (fresh != null) {
                 fresh.join().file().close();
             }
-        } catch (CompletionException | IOException unused) {
+        } catch (CompletionException | IOException _) {
             // A new segment has no records yet.
         }
     }

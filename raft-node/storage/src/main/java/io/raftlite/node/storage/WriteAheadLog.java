@@ -90,7 +90,7 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
 
     private Executor ownThread() {
         ExecutorService own = Executors.newSingleThreadExecutor(task -> new Thread(task, "raft-disk-" + name));
-        var unused = ended.thenRun(own::shutdown);
+        var _ = ended.thenRun(own::shutdown);
         return own;
     }
 
@@ -345,7 +345,7 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
         if (copied.get().isDone()) {
             return finishBatch(started);
         }
-        var unused = copied.get().whenComplete((kept, failure) -> onDisk(() -> finishBatch(started)));
+        var _ = copied.get().whenComplete((kept, failure) -> onDisk(() -> finishBatch(started)));
         return true;
     }
 

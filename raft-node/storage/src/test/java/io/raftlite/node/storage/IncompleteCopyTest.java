@@ -135,10 +135,11 @@ class IncompleteCopyTest {
                 Path damaged = copy(intact);
                 cut(damaged.resolve(file), bytes);
 
-                open(damaged, hasGroups).ifPresent(state -> assertThat(
-                                List.of(state.lastIndex(), state.hardState().term()))
-                        .as("%s with %d bytes", file, bytes)
-                        .containsOnly((long) ENTRIES));
+                open(damaged, hasGroups)
+                        .ifPresent(state -> assertThat(List.of(
+                                        state.lastIndex(), state.hardState().term()))
+                                .as("%s with %d bytes", file, bytes)
+                                .containsOnly((long) ENTRIES));
             }
         }
     }

@@ -61,8 +61,9 @@ class OfflineDataTest {
             assertThat(data.state().map(RecoveredState::hardState)).contains(new HardState(7, RecordedDirectory.C));
             assertThat(data.firstIndex()).isEqualTo(31);
             assertThat(data.configuration()).contains(RecordedDirectory.CHANGED);
-            assertThat(data.segments()).hasSize(3).allSatisfy(segment -> assertThat(segment.records())
-                    .isPositive());
+            assertThat(data.segments())
+                    .hasSize(3)
+                    .allSatisfy(segment -> assertThat(segment.records()).isPositive());
             assertThat(data.snapshots())
                     .extracting(OfflineData.SnapshotFile::last)
                     .containsExactly(new EntryId(30, 4), new EntryId(33, 5));
@@ -344,8 +345,9 @@ class OfflineDataTest {
         recover(List.of(A));
 
         try (Stream<Path> files = Files.walk(directory)) {
-            assertThat(files).allSatisfy(file -> assertThat(Files.getAttribute(file, "unix:uid"))
-                    .isEqualTo(nobody));
+            assertThat(files)
+                    .allSatisfy(file ->
+                            assertThat(Files.getAttribute(file, "unix:uid")).isEqualTo(nobody));
         }
     }
 

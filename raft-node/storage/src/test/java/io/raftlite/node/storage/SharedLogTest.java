@@ -179,7 +179,7 @@ class SharedLogTest {
             }
             gathers = true;
             for (Group group : groups.values()) {
-                var unused = group.log.writer().beginSync();
+                var _ = group.log.writer().beginSync();
             }
             gathers = false;
             int count = fsyncs.size();

@@ -151,8 +151,9 @@ class SnapshotFilesTest {
             reported.add(files.savingBytes().orElseThrow());
         });
 
-        assertThat(reported).singleElement().satisfies(bytes -> assertThat(bytes)
-                .isGreaterThan(2L * SnapshotFormat.BLOCK_BYTES));
+        assertThat(reported)
+                .singleElement()
+                .satisfies(bytes -> assertThat(bytes).isGreaterThan(2L * SnapshotFormat.BLOCK_BYTES));
         assertThat(files.savingBytes()).isEmpty();
         assertThat(files.writtenAt(id(10))).isPresent();
         assertThat(files.writtenAt(id(20))).isEmpty();

@@ -101,8 +101,9 @@ class TrashTest {
     void the_name_of_a_copy_is_valid_on_windows_even_for_a_device() throws IOException {
         delete("con", 1);
 
-        assertThat(files()).singleElement().matches(file -> Platform.onWindows(file)
-                .equals(file));
+        assertThat(files())
+                .singleElement()
+                .matches(file -> Platform.onWindows(file).equals(file));
     }
 
     @Test
