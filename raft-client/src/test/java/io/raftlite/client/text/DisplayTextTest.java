@@ -17,6 +17,14 @@ class DisplayTextTest {
         assertThat(Invisible.inJson("{\"a\":\"\u202e\u009b\"}")).isEqualTo("{\"a\":\"\\u202e\\u009b\"}");
     }
 
+    @Test
+    void an_invisible_character_of_two_units_keeps_its_value_in_json() {
+        String tag = Character.toString(0xE0041);
+
+        assertThat(Invisible.inJson("\"" + tag + "\"")).isEqualTo("\"\\udb40\\udc41\"");
+        assertThat(Invisible.inLine(tag)).isEqualTo("‹E0041›");
+    }
+
     @ParameterizedTest
     @CsvSource(
             quoteCharacter = '"',
