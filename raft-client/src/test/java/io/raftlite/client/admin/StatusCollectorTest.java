@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.FakeNode;
+import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
 import io.raftlite.protocol.ApiRoute;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,21 @@ class StatusCollectorTest {
             assertThat(client.admin().status().findings())
                     .extracting(Finding::what)
                     .noneMatch(what -> what.contains("old copy"));
+        }
+    }
+
+    @Test
+    void the_status_tells_what_a_node_has_applied_from_what_it_has_committed() {
+        try (FakeNode a = new FakeNode();
+                RaftClient client = FakeNode.connect(a.url())) {
+            String behind = "term: 1, leader: {id: A}, commitIndex: 9, appliedIndex: 4, members: [%s]"
+                    .formatted(member("A", a, "voter"));
+            a.on(ApiRoute.STATUS.path(), status("A", "leader", behind));
+
+            assertThat(client.admin().status().nodes())
+                    .singleElement()
+                    .extracting(NodeStatus::commitIndex, NodeStatus::appliedIndex)
+                    .containsExactly(9L, 4L);
         }
     }
 
