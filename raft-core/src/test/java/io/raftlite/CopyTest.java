@@ -76,6 +76,25 @@ class CopyTest {
         }
     }
 
+    static Stream<TestServer> serversWithReadInFlight() {
+        TestServer leader = TestServer.leader(3);
+        leader.raft.read(1);
+        leader.endIteration();
+        return Stream.of(leader, reading());
+    }
+
+    @ParameterizedTest
+    @MethodSource("serversWithReadInFlight")
+    void a_read_that_expires_in_a_copy_still_waits_in_the_original(TestServer original) {
+        long before = original.raft.stateHash();
+        TestServer copy = original.copy();
+
+        copy.raft.expire(1);
+
+        assertThat(copy.raft.stateHash()).isNotEqualTo(before);
+        assertThat(original.raft.stateHash()).isEqualTo(before);
+    }
+
     private static TestServer joint() {
         TestServer leader = TestServer.leader(LEASES, 3);
         leader.change(1, new Add(D, "d", true), new Remove(C));

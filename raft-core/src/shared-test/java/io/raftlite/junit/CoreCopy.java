@@ -12,8 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Copies a server field by field, so that no field can be forgotten. Records and public types are values, and are shared. */
+/**
+ * Copies a server field by field, so that no field can be forgotten. Public types and records are values, and are shared, except for a private
+ * record with a list, which may change.
+ */
 public final class CoreCopy {
     private record Shape(Constructor<?> blank, List<Field> numbers, List<Field> objects) {}
 
@@ -22,7 +26,7 @@ public final class CoreCopy {
         protected Optional<Shape> computeValue(Class<?> type) {
             boolean isPart = type.getPackageName().equals("io.raftlite")
                     && (type.getSimpleName().equals("Raft") || !Modifier.isPublic(type.getModifiers()))
-                    && !type.isRecord()
+                    && (!type.isRecord() || hasOwnList(type))
                     && !type.isEnum();
             return isPart ? Optional.of(shape(type)) : Optional.empty();
         }
@@ -41,6 +45,16 @@ public final class CoreCopy {
         return (T) new CoreCopy(replacements).copy(core);
     }
 
+    private static boolean hasOwnList(Class<?> type) {
+        return Modifier.isPrivate(type.getModifiers())
+                && Stream.of(type.getRecordComponents()).anyMatch(component -> component.getType() == List.class);
+    }
+
+    /** The fields of a lambda or a record cannot be set, so its constructor gets all of them. */
+    private static boolean hasFixedFields(Class<?> type) {
+        return type.isHidden() || type.isRecord();
+    }
+
     private static Shape shape(Class<?> type) {
         List<Field> numbers = new ArrayList<>();
         List<Field> objects = new ArrayList<>();
@@ -48,12 +62,12 @@ public final class CoreCopy {
             for (Field field : owner.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers())) {
                     field.setAccessible(true);
-                    (field.getType().isPrimitive() ? numbers : objects).add(field);
+                    (field.getType().isPrimitive() && !hasFixedFields(type) ? numbers : objects).add(field);
                 }
             }
         }
         try {
-            Constructor<?> blank = type.isHidden() ? type.getDeclaredConstructors()[0] : withoutArguments(type);
+            Constructor<?> blank = hasFixedFields(type) ? type.getDeclaredConstructors()[0] : withoutArguments(type);
             blank.setAccessible(true);
             return new Shape(blank, numbers, objects);
         } catch (ReflectiveOperationException failure) {
@@ -84,8 +98,7 @@ public final class CoreCopy {
         if (copy != null) {
             return copy;
         }
-        if (original.getClass().isHidden()) {
-            // The fields of a lambda cannot be set.
+        if (hasFixedFields(original.getClass())) {
             Object[] captured = new Object[shape.objects.size()];
             for (int i = 0; i < captured.length; i++) {
                 captured[i] = copy(shape.objects.get(i).get(original));
@@ -104,11 +117,15 @@ public final class CoreCopy {
         return copy;
     }
 
-    /** Only the values of a map, and the content of an {@code Optional}, may be parts. */
+    /** Only the elements of a queue, the values of a map, and the content of an {@code Optional}, may be parts. */
     private Object other(Object value) {
         return switch (value) {
             case ArrayList<?> list -> list.clone();
-            case ArrayDeque<?> queue -> queue.clone();
+            case ArrayDeque<?> queue -> {
+                ArrayDeque<Object> copy = new ArrayDeque<>(queue.size());
+                queue.forEach(part -> copy.add(copy(part)));
+                yield copy;
+            }
             case TreeSet<?> set -> set.clone();
             case TreeMap<?, ?> map -> {
                 TreeMap<Object, Object> copy = new TreeMap<>();
