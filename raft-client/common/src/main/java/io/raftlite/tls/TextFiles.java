@@ -31,7 +31,7 @@ public final class TextFiles {
 
     private static final String BYTE_ORDER_MARK = "\ufeff";
     /** Replaces malformed bytes. It is a lone surrogate, which no valid text contains. */
-    private static final String MALFORMED = "\ud800";
+    public static final String MALFORMED = "\ud800";
 
     private static final Options UTF_16_MARKS = Options.of(ByteString.decodeHex("feff"), ByteString.decodeHex("fffe"));
 

@@ -69,7 +69,7 @@ final class JsonSequence extends Reader {
         next++;
         boolean isPairBroken = isInPair != Character.isLowSurrogate(one);
         isInPair = Character.isHighSurrogate(one);
-        if (one == 0 || isPairBroken) {
+        if (one == 0 || isPairBroken || (!isInString && one == TextFiles.MALFORMED.charAt(0))) {
             throw refusal("is not text in UTF-8, or in UTF-16 with a byte order mark", ImportReader.FORMATS);
         }
         return isInString ? inString(one) : outsideString(one);

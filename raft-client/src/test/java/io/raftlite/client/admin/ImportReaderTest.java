@@ -55,6 +55,11 @@ class ImportReaderTest {
     }
 
     @Test
+    void bytes_that_are_not_text_are_also_named_between_two_objects() {
+        assertThatThrownBy(() -> read("ä".getBytes(ISO_8859_1))).hasMessageStartingWith("f, line 1 is not text");
+    }
+
+    @Test
     void an_export_that_is_cut_anywhere_is_refused() {
         for (int length = 0; length < EXPORT.strip().length(); length++) {
             String cut = EXPORT.substring(0, length);
