@@ -46,8 +46,9 @@ class ChartTest {
     })
     void the_chart_renders_the_plain_manifests(String name, boolean isSecured, String templates) throws Exception {
         Path file = Chart.DIRECTORY.resolve(name);
-        String values =
-                isSecured ? "--values=" + Chart.DIRECTORY.resolve("kubernetes-values.yaml") : "--set=clusterName=raft";
+        String values = isSecured
+                ? "--values=" + Chart.DIRECTORY.resolve("kubernetes-values.yaml")
+                : "--set=clusterName=raft,insecure=true";
         String text = Files.readString(file);
         StringBuilder rendered = new StringBuilder(text.substring(0, text.indexOf("---\n")));
         for (String template : templates.split(" ", -1)) {
@@ -121,7 +122,7 @@ class ChartTest {
                 directory.resolve("values.yaml"),
                 "settings: {backup-keep: 10000000, lease-reads: true, election-timeout: 1s}\nheap: 1g\njavaOptions: -Da=b\n");
 
-        assertThat(Chart.render("orders", "--values=" + values))
+        assertThat(Chart.render("orders", "--values=" + values, "--set=insecure=true"))
                 .containsPattern("RAFT_BACKUP_KEEP\\s+value: \"10000000\"")
                 .containsPattern("RAFT_LEASE_READS\\s+value: \"true\"")
                 .containsPattern("RAFT_ELECTION_TIMEOUT\\s+value: \"1s\"")
@@ -130,7 +131,8 @@ class ChartTest {
 
     @Test
     void members_are_removed_before_an_upgrade_and_pods_restarted_after_it() throws Exception {
-        String[] objects = Chart.render("orders", "--set=replicas=4", "--show-only=templates/rollout.yaml")
+        String[] objects = Chart.render(
+                        "orders", "--set=replicas=4,insecure=true", "--show-only=templates/rollout.yaml")
                 .split("---\n", -1);
 
         assertThat(objects)
@@ -196,7 +198,12 @@ class ChartTest {
         """)
     void a_wrong_value_is_refused_and_named(String values, String message) {
         assertThatIOException()
-                .isThrownBy(() -> Chart.render("orders", "--set", values))
+                .isThrownBy(() -> Chart.render("orders", "--set", values, "--set=insecure=true"))
                 .withMessageMatching("(?s).*Error: .*" + message + ".*");
+    }
+
+    @Test
+    void a_cluster_without_tls_and_tokens_needs_consent() {
+        assertThatIOException().isThrownBy(() -> Chart.render("orders")).withMessageContaining("set insecure=true");
     }
 }
