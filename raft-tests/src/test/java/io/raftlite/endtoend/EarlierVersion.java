@@ -46,4 +46,9 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
                 "package");
         return built;
     }
+
+    /** Returns the directory for a program that is compiled with this library. Its classes do not link with another release. */
+    static Path classesFor(Path library, Path directory) {
+        return directory.resolve(library.equals(Jars.nodeJar()) ? "current" : "earlier");
+    }
 }

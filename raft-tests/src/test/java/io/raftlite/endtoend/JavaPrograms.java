@@ -31,7 +31,7 @@ final class JavaPrograms {
     }
 
     static JavaPrograms compile(List<String> sources, String classPath, Path directory) throws IOException {
-        JavaPrograms programs = new JavaPrograms(directory);
+        JavaPrograms programs = new JavaPrograms(Files.createDirectories(directory));
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", directory.toString()));
         for (String source : sources) {
             programs.names.add(name(source));
@@ -44,13 +44,18 @@ final class JavaPrograms {
 
     /** Compiles the programs of an example project, with other ports. */
     static JavaPrograms compileExample(String project, List<Integer> ports, Path directory) throws IOException {
+        return compileExample(project, ports, classPath(), directory);
+    }
+
+    static JavaPrograms compileExample(String project, List<Integer> ports, String classPath, Path directory)
+            throws IOException {
         List<String> sources = new ArrayList<>();
         try (Stream<Path> files = Files.walk(EXAMPLES.resolve(project).resolve("src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 sources.add(Readme.onPorts(Files.readString(file), ports));
             }
         }
-        return compile(sources, directory);
+        return compile(sources, classPath, directory);
     }
 
     /** Saves a source in the file that its class requires. */

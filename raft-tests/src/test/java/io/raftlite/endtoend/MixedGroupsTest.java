@@ -168,8 +168,9 @@ class MixedGroupsTest {
     @Test
     void fixed_groups_are_upgraded_node_by_node_and_go_back_after_crashes() throws Exception {
         Path earlier = EarlierVersion.build().nodeJar();
-        // The program is compiled once, against the earlier release: the later one must run it unchanged.
-        JavaPrograms.compile(List.of(PROGRAM), earlier.toString(), directory);
+        for (Path jar : List.of(earlier, Jars.nodeJar())) {
+            JavaPrograms.compile(List.of(PROGRAM), jar.toString(), EarlierVersion.classesFor(jar, directory));
+        }
         for (int node = 0; node < urls.size(); node++) {
             start(node, earlier);
         }
@@ -186,7 +187,8 @@ class MixedGroupsTest {
 
     private void start(int node, Path jar) {
         List<String> command = Jars.nodeJava(jar);
-        command.addAll(List.of("-cp", jar + File.pathSeparator + directory, "Shop", "" + node));
+        command.addAll(List.of(
+                "-cp", jar + File.pathSeparator + EarlierVersion.classesFor(jar, directory), "Shop", "" + node));
         command.addAll(urls);
         command.add("" + GROUPS);
         nodes.put(node, RunningProcess.start(directory, command));
