@@ -26,5 +26,6 @@ module io.raftlite.common {
     exports io.raftlite.tls to
             io.raftlite.client,
             io.raftlite.http,
-            io.raftlite.node;
+            io.raftlite.node,
+            io.raftlite.sim;
 }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * </pre>
  *
  * @param survivors ordered by their stamps: the highest term first, and within a term the latest time
+ * @hidden
  */
 public record BindingProof(List<Survivor> survivors) {
 
@@ -44,6 +45,8 @@ public record BindingProof(List<Survivor> survivors) {
      * @param disk the copy's incarnation
      * @param stamp tells the recoveries of one disk apart. Its term is that of the copy's last entry. Its index is the time in milliseconds
      *     at which the recovery began to bind. Releases 1.8 and 1.9 use the index of the last entry, and forward any other number unchanged
+     *
+     * @hidden
      */
     public record Survivor(long disk, EntryId stamp, boolean isOutranked) {}
 

@@ -17,6 +17,8 @@ import java.util.function.Consumer;
  * Keeps the latest evidence about the other nodes, and lets an election among empty logs through only if the {@link BootstrapRule}
  * allows it. It delays or drops the messages of that election, which the protocol always tolerates. A founder with first entries can
  * still win, once no founder is missing. Not thread-safe.
+ *
+ * @hidden
  */
 public final class BootstrapGuard {
 
@@ -25,6 +27,7 @@ public final class BootstrapGuard {
      *
      * @param response after which a founder that was asked counts as unreachable
      * @param call after which a node that has called with a log counts as gone. It must be longer than the pause between two calls
+     * @hidden
      */
     public record Timeouts(Duration response, Duration call) {}
 

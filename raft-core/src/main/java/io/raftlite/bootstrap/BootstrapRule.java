@@ -36,6 +36,8 @@ import java.util.function.Predicate;
  *
  * <p><b>A sole founder has nobody to ask.</b> It may have begun before the first call of a member, and then halts. But a log that is
  * meant to replace another one must survive an old node that boots once, so it halts only for a cluster that has a leader.
+ *
+ * @hidden
  */
 public final class BootstrapRule {
 

@@ -7,6 +7,7 @@ import java.util.List;
  * The result of the {@link BootstrapRule}.
  *
  * @param nodes the nodes whose evidence has led to it, sorted by id
+ * @hidden
  */
 public record Decision(Reason reason, List<NodeId> nodes) {
 

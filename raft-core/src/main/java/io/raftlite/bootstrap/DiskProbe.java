@@ -1,6 +1,10 @@
 package io.raftlite.bootstrap;
 
-/** Makes a transport report {@link EvidenceListener#onDisk}. */
+/**
+ * Makes a transport report {@link EvidenceListener#onDisk}.
+ *
+ * @hidden
+ */
 public interface DiskProbe {
 
     /** See {@link MemberBootstrap.Host#askMembers}. */

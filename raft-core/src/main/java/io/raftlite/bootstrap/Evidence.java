@@ -12,6 +12,7 @@ import io.raftlite.Handshake;
  * @param knowsOtherDisk whether its log records another incarnation of this node
  * @param address where it is reached, for advice; empty if that is not known
  * @param isOfSameLog whether its call has shown the log id of this node
+ * @hidden
  */
 public record Evidence(
         Kind kind,
@@ -21,7 +22,11 @@ public record Evidence(
         String address,
         boolean isOfSameLog) {
 
-    /** What the node has. */
+    /**
+     * What the node has.
+     *
+     * @hidden
+     */
     public enum Kind {
         /** No request to it has ended yet. */
         NO_RESPONSE,

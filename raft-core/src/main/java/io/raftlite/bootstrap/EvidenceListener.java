@@ -3,7 +3,11 @@ package io.raftlite.bootstrap;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 
-/** Receives what a transport learns of the other nodes. It is called on any thread, and must not block. */
+/**
+ * Receives what a transport learns of the other nodes. It is called on any thread, and must not block.
+ *
+ * @hidden
+ */
 public interface EvidenceListener {
 
     /** Receives how a request to a founder has ended. */

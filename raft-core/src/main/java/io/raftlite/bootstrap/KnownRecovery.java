@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param survivorDisk the incarnation of the member that was recovered
  * @param recoveries the copy's own {@link Configuration#recoveries}. A later recovery of the copy voids this record
  * @param isOverruled whether this side has served beside the recovery, or an operator has reinstated it. Then it only warns
+ * @hidden
  */
 public record KnownRecovery(long survivorDisk, long recoveries, boolean isOverruled) {
 

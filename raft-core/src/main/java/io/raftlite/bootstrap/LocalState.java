@@ -12,11 +12,16 @@ import java.util.List;
  * @param awaited the other founders; for a stored plan, the nodes that it gives up
  * @param isWiped whether an earlier decision has {@linkplain Decision#marksWiped marked this disk}
  * @param isPermitted whether the catalog lets this copy bootstrap a log; true without a catalog
+ * @hidden
  */
 public record LocalState(
         Stage stage, Origin origin, Bootstrap policy, List<NodeId> awaited, boolean isWiped, boolean isPermitted) {
 
-    /** How far the copy has come. */
+    /**
+     * How far the copy has come.
+     *
+     * @hidden
+     */
     public enum Stage {
         /** It is a founder without entries. */
         EMPTY,
@@ -57,7 +62,11 @@ public record LocalState(
         }
     }
 
-    /** What the log begins with. All but the first say that it is meant to replace another log. */
+    /**
+     * What the log begins with. All but the first say that it is meant to replace another log.
+     *
+     * @hidden
+     */
     public enum Origin {
         NOTHING,
         /** A first index in the settings, which is part of the cluster id. */

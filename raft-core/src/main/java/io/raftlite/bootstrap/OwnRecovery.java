@@ -9,6 +9,7 @@ import java.util.Map;
  * @param isHeld whether the member serves nothing, because the members that it left out may still serve
  * @param givesProof whether other nodes may learn that this disk was recovered
  * @param binding the {@link BindingProof.Survivor#stamp} for each former cluster id whose members the proof binds
+ * @hidden
  */
 public record OwnRecovery(boolean isHeld, boolean givesProof, Map<String, EntryId> binding) {
 

@@ -9,6 +9,7 @@ import io.raftlite.EntryId;
  * @param isPending whether the last recovery has had no leader yet. It can still be withdrawn, so it binds nobody; but an unmarked drill may get
  *     its leader just while production restarts, so it is overruled already
  * @param bindsAt the {@link BindingProof.Survivor#stamp} of a binding recovery; else {@link EntryId#ZERO}
+ * @hidden
  */
 public record PeerDisk(long incarnation, long recoveries, boolean isPending, EntryId bindsAt) {
 

@@ -3,7 +3,11 @@ package io.raftlite.bootstrap;
 import java.util.List;
 import java.util.Locale;
 
-/** The rows of the {@link BootstrapRule}, in the order in which it tries them. */
+/**
+ * The rows of the {@link BootstrapRule}, in the order in which it tries them.
+ *
+ * @hidden
+ */
 public enum Reason {
     SECOND_LOG(Action.HALT, "knows", "know", "this node with another disk"),
     MEMBER(Action.JOIN, "it has a log, or was started to join one"),
@@ -21,7 +25,11 @@ public enum Reason {
     NO_PERMIT(Action.WAIT, "the catalog has not permitted it"),
     NO_DATA(Action.BOOTSTRAP, "no node responds with data");
 
-    /** What a node does. */
+    /**
+     * What a node does.
+     *
+     * @hidden
+     */
     public enum Action {
         /** It takes part in the first election of a log, or applies its plan. */
         BOOTSTRAP,

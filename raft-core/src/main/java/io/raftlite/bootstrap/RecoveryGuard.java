@@ -33,6 +33,8 @@ import java.util.stream.Stream;
  *
  * <p><b>Any other recovery may be a drill:</b> one that release 1.7 has stored, one of a driver, or at another address. Its proof stops only a member that
  * has known no leader since its start. One that has a leader <em>overrules</em> it, and says so in its requests. The {@link KnownRecovery} also mirrors a binding proof.
+ *
+ * @hidden
  */
 public final class RecoveryGuard {
 

@@ -9,14 +9,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The records that releases with a higher version have added to the sealed interface of commands, as far as this member has seen. */
+/**
+ * The records that releases with a higher version have added to the sealed interface of commands, as far as this member has seen.
+ *
+ * @hidden
+ */
 public record AddedCommands(List<Command> commands) {
     public static final AddedCommands NONE = new AddedCommands(List.of());
 
     /** A command begins with the format of the codec, and the length of its name. */
     private static final int NAME_POSITION = 1 + Integer.BYTES;
 
-    /** A record that a member lacks if its latest version is below {@code version}. */
+    /**
+     * A record that a member lacks if its latest version is below {@code version}.
+     *
+     * @hidden
+     */
     public record Command(String name, int version) {}
 
     /** Returns the added commands of a program that follows a release with the latest version {@code latestBefore}. */

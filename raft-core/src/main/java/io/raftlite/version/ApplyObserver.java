@@ -3,7 +3,11 @@ package io.raftlite.version;
 import io.raftlite.Entry;
 import java.nio.ByteBuffer;
 
-/** Follows what a replica applies, on the applier's thread. An exception halts the replica. */
+/**
+ * Follows what a replica applies, on the applier's thread. An exception halts the replica.
+ *
+ * @hidden
+ */
 public interface ApplyObserver {
     ApplyObserver NONE = new ApplyObserver() {};
 

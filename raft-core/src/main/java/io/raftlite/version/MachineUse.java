@@ -9,6 +9,8 @@ import java.util.Optional;
  * same singleton to two members, or to a member and its restart. That member would have another state than the others. Thread-safe.
  *
  * <p>A later member may use the object if the program has reset it, or if a stored snapshot replaces its state.
+ *
+ * @hidden
  */
 public final class MachineUse {
     private final String machine;

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param existing with {@code latest}, its declared versions; 0 if it declares none
  * @param acceptsChanges whether it starts although it reads the data otherwise than the last release
  * @param state empty for a machine on bytes, whose snapshot may change its format with any release
+ * @hidden
  */
 public record Program(Schema schema, int existing, int latest, boolean acceptsChanges, Optional<TypedProgram> state) {
     /** The system property with which an operator sets {@link #acceptsChanges}. */

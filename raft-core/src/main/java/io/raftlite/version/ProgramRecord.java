@@ -10,6 +10,7 @@ import java.io.IOException;
  * @param existing the version that it declares for data without a rise; 0 if it declares none
  * @param foundedWith the latest version of the release that founded this log with the empty state; 0 if none did so here
  * @param latest its latest version; 0 if it declares none, or ran on release 1.6
+ * @hidden
  */
 public record ProgramRecord(Schema schema, int existing, int foundedWith, int latest, AddedCommands added) {
     /** The record of a machine on bytes without versions, which need not be stored. */

@@ -6,6 +6,8 @@ import java.util.Optional;
 /**
  * Where a member keeps what it knows of the program that wrote its data: outside log and snapshots. What is damaged counts as missing, and so
  * does everything once a release that does not maintain it has run. One thread at a time uses it; all methods block.
+ *
+ * @hidden
  */
 public interface ProgramStore {
     Optional<ProgramRecord> program() throws IOException;

@@ -12,6 +12,8 @@ import java.util.zip.CRC32C;
 /**
  * A running checksum of the results of commands. A replay that begins with the sum at its snapshot must arrive at the same sum as the first run.
  * The sums of two members are unrelated. Used on the applier's thread.
+ *
+ * @hidden
  */
 public final class ResultChecksum {
     /** A snapshot may fail, or be unfinished at the shutdown, so the next start may begin with an earlier one. */

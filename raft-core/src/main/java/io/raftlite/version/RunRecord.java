@@ -14,12 +14,21 @@ import java.util.Optional;
  * @param owner the cluster id and the incarnation; a recovery changes the former, and may replace entries
  * @param latest the latest version of the program; 0 if it declares none
  * @param state follows the same commands as the results
+ * @hidden
  */
 public record RunRecord(String owner, int latest, boolean hasRisen, Results results, Optional<StateDigest> state) {
-    /** The {@link ResultChecksum} at the index of a snapshot, from which a replay may begin. */
+    /**
+     * The {@link ResultChecksum} at the index of a snapshot, from which a replay may begin.
+     *
+     * @hidden
+     */
     public record Mark(long index, long sum) {}
 
-    /** The {@link ResultChecksum} after the {@code last} command, and at the latest snapshots. */
+    /**
+     * The {@link ResultChecksum} after the {@code last} command, and at the latest snapshots.
+     *
+     * @hidden
+     */
     public record Results(EntryId last, long sum, List<Mark> marks) {}
 
     /** Returns the entry at which a replay is compared with this run. */

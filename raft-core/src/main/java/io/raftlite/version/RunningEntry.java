@@ -4,6 +4,7 @@ package io.raftlite.version;
  * The command or the migration on which a state machine works.
  *
  * @param text as in its {@code [COMMIT]} line
+ * @hidden
  */
 public record RunningEntry(long index, String text) {
     /** Precedes the command at the end of the reason of a halt. */

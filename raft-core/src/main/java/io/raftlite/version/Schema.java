@@ -15,6 +15,7 @@ import java.util.Set;
  * a rollback must work if there are none.
  *
  * @param name the simple name of the type
+ * @hidden
  */
 public record Schema(Kind kind, String name, List<Part> parts) {
     /** The schema of a machine on bytes, which agrees with every other one. */
@@ -24,7 +25,11 @@ public record Schema(Kind kind, String name, List<Part> parts) {
     private static final String STATE = "the state";
     private static final Set<String> BIG_NUMBERS = Set.of("BigInteger", "BigDecimal");
 
-    /** How a type is encoded. The names are stored. */
+    /**
+     * How a type is encoded. The names are stored.
+     *
+     * @hidden
+     */
     public enum Kind {
         BINARY,
         TEXT,
@@ -39,7 +44,11 @@ public record Schema(Kind kind, String name, List<Part> parts) {
         CHOICE
     }
 
-    /** A component, an alternative, or an element, which has no name. */
+    /**
+     * A component, an alternative, or an element, which has no name.
+     *
+     * @hidden
+     */
     public record Part(String name, Schema type) {}
 
     public Schema {

@@ -15,6 +15,7 @@ import java.io.InputStream;
  *
  * @param isReference whether the state is in a database
  * @param version {@link VersionEntry#NONE} until the first rise
+ * @hidden
  */
 public record SnapshotHead(boolean isReference, int version) {
     private static final int STATE = 1;

@@ -7,15 +7,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stream to which a state machine writes a snapshot. Bytes that a buffer of the machine still holds are invisible from here, so only a
  * closed stream shows that the snapshot is complete.
+ *
+ * @hidden
  */
 public final class SnapshotOutput extends OutputStream {
-    /** The {@code writeTo} of a snapshot. */
+    /**
+     * The {@code writeTo} of a snapshot.
+     *
+     * @hidden
+     */
     @FunctionalInterface
     public interface Content {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** A snapshot was written without an error, but its stream is still open. */
+    /**
+     * A snapshot was written without an error, but its stream is still open.
+     *
+     * @hidden
+     */
     public static final class NotClosedException extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -17,9 +17,14 @@ import java.util.zip.CRC32C;
  * @param sum the size of the canonical bytes in the upper half, and their CRC in the lower one
  * @param unorderedSum also ignores the order of lists, which a program may take from a hash map. Empty after a run of release 1.7
  * @param contentSum see {@link TypedProgram#contentSum}; empty for a state without arrays, and after a run of release 1.10 or earlier
+ * @hidden
  */
 public record StateDigest(EntryId last, Schema type, long sum, OptionalLong unorderedSum, OptionalLong contentSum) {
-    /** Writes the canonical bytes of the present state, and returns its unordered sum; on the applier's thread. */
+    /**
+     * Writes the canonical bytes of the present state, and returns its unordered sum; on the applier's thread.
+     *
+     * @hidden
+     */
     public interface Source {
         long writeTo(OutputStream out) throws IOException;
     }

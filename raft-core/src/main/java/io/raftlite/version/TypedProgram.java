@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** What a member asks of a typed machine, beyond the methods of every state machine. */
+/**
+ * What a member asks of a typed machine, beyond the methods of every state machine.
+ *
+ * @hidden
+ */
 public interface TypedProgram extends StateDigest.Source {
     /** Returns what records which member uses the object of the machine. */
     MachineUse use();

@@ -3,7 +3,11 @@ package io.raftlite.version;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Stands for the result of a typed command that the codec has refused. Results are replicated and compared, so it names no cause. */
+/**
+ * Stands for the result of a typed command that the codec has refused. Results are replicated and compared, so it names no cause.
+ *
+ * @hidden
+ */
 public final class UnreadableResult {
     public static final String REASON =
             "it has a null, or a collection that cannot be written (unreadable-result); the log of each member names it";

@@ -9,6 +9,7 @@ import java.util.Optional;
 /**
  * Turns the bytes of a typed value into text by its {@link Schema}, as in {@code Put[item="nail", count=5]}. Apart from the
  * {@link OwnTexts}, it needs no class of the program, and the limit of the text also limits the work.
+ * @hidden
  */
 public final class ValueFormatter {
     /** The longest description of a command in a line of the log output. */
@@ -16,7 +17,11 @@ public final class ValueFormatter {
 
     private static final int CODEC_FORMAT = 1;
 
-    /** Describes the values of the types that have a text of their own. */
+    /**
+     * Describes the values of the types that have a text of their own.
+     *
+     * @hidden
+     */
     public interface OwnTexts {
         /** Reads one value, and returns its text; reads nothing and returns empty if the type has no text of its own. */
         Optional<String> read(Schema type, ByteBuffer in);

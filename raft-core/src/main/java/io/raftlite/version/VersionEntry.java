@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
  * The entry that raises the version of a group by one. It is a command of the session 0, which no client can have, with the new version as
  * its sequence. Releases before 1.6 store and replicate it, and halt when they apply it, whatever their state machine is. An entry of a new
  * type would look like damage to them.
+ *
+ * @hidden
  */
 public final class VersionEntry {
     /** Stands for an entry that raises no version. */

@@ -6,13 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** How a leader asks the other members which versions they know. */
+/**
+ * How a leader asks the other members which versions they know.
+ *
+ * @hidden
+ */
 public interface VersionPoll {
 
     /**
      * What the program and the library of a member know.
      *
      * @param existing the version that it gives to data before the first rise
+     * @hidden
      */
     record Known(int existing, int latest) {
         /** Stands for a program that declares no versions. */

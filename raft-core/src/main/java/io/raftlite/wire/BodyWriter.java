@@ -15,7 +15,11 @@ import java.util.zip.CRC32C;
  */
 public final class BodyWriter {
 
-    /** Where bodies go. */
+    /**
+     * Where bodies go.
+     *
+     * @hidden
+     */
     public interface Target {
 
         /** Makes room for a body, and returns where it begins in {@link #array}. */

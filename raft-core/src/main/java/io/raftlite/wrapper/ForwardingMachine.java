@@ -14,6 +14,8 @@ import java.util.Optional;
  * The base of this library's wrappers around a state machine. It forwards each method that a replica calls, because a default method of {@link
  * StateMachine} would silently replace the machine's own. It leaves out the older forms of {@code apply} and {@code query}, which would
  * bypass a subclass. For this library only.
+ *
+ * @hidden
  */
 public abstract class ForwardingMachine implements StateMachine {
     private final StateMachine machine;

@@ -32,9 +32,17 @@ public record Operation(
     /** The output of a failed {@link Action.Cas}, or of a {@link Action.Delete} of an absent key. */
     public static final String FALSE = "false";
 
-    /** The kinds of operations. */
+    /**
+     * The kinds of operations.
+     *
+     * @hidden
+     */
     public sealed interface Action {
-        /** Returns the value; nothing if the key is absent. */
+        /**
+         * Returns the value; nothing if the key is absent.
+         *
+         * @hidden
+         */
         record Read() implements Action {
             @Override
             public String toString() {
@@ -42,7 +50,11 @@ public record Operation(
             }
         }
 
-        /** Sets the value; returns nothing. */
+        /**
+         * Sets the value; returns nothing.
+         *
+         * @hidden
+         */
         record Write(String value) implements Action {
             @Override
             public String toString() {
@@ -50,7 +62,11 @@ public record Operation(
             }
         }
 
-        /** Deletes the key; returns whether it had a value. */
+        /**
+         * Deletes the key; returns whether it had a value.
+         *
+         * @hidden
+         */
         record Delete() implements Action {
             @Override
             public String toString() {
@@ -58,7 +74,11 @@ public record Operation(
             }
         }
 
-        /** Sets the value {@code update} if the current value is {@code expected}; returns whether it was. */
+        /**
+         * Sets the value {@code update} if the current value is {@code expected}; returns whether it was.
+         *
+         * @hidden
+         */
         record Cas(String expected, String update) implements Action {
             @Override
             public String toString() {
@@ -69,6 +89,8 @@ public record Operation(
         /**
          * Adds to a number, where an absent key counts as 0, and returns the sum. If the value is not a whole number,
          * or the sum is beyond the range of {@code long}, it changes and returns nothing.
+         *
+         * @hidden
          */
         record Increment(long by) implements Action {
             @Override
@@ -78,7 +100,11 @@ public record Operation(
         }
     }
 
-    /** What the client knows about the outcome. */
+    /**
+     * What the client knows about the outcome.
+     *
+     * @hidden
+     */
     public enum Outcome {
         /** The operation was applied once, between call and return, with this output. */
         OK,

@@ -46,6 +46,7 @@ public final class RandomRun {
      * @param strikes how often each kind of fault was planned
      * @param reached how often each situation was reached
      * @param traceHash equal in every run of this plan
+     * @hidden
      */
     public record Report(
             long seed,

@@ -22,6 +22,7 @@ public final class Shrinker {
      * @param plan the smallest plan that was found; the given one if it did not fail
      * @param promise the violated guarantee, as in {@link SimulationException#promise}; empty if there is none
      * @param runs the number of runs
+     * @hidden
      */
     public record Result(RunPlan plan, String promise, int runs) {}
 

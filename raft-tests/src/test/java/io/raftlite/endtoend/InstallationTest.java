@@ -9,9 +9,15 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("installation")
 @ExtendWith(SkipReason.class)
 class InstallationTest {
+    private static final Pattern TYPE_PAGE = Pattern.compile("(io/raftlite/(?:[a-z]+/)*[A-Z][^/]*)\\.html$");
+
     private static final String APPLICATION = "raft-node/docs/guide/embed.md";
     private static final String COMPANY = "https://maven.example.com/releases";
     private static final String CORE_TEST = """
@@ -83,6 +91,30 @@ class InstallationTest {
                     .isDirectoryRecursivelyContaining("glob:**-sources.jar")
                     .isDirectoryRecursivelyContaining("glob:**-javadoc.jar");
         }
+    }
+
+    @Test
+    void the_javadoc_shows_only_promised_types() throws IOException {
+        Set<String> promised = new TreeSet<>();
+        for (String module : List.of(
+                "raft-core", "raft-transport-http", "raft-node/storage", "raft-node", "raft-client", "raft-tests")) {
+            Files.readAllLines(Jars.root().resolve(module).resolve("api.txt"))
+                    .forEach(line -> promised.add(line.replaceFirst(":.*", "").replace('$', '.')));
+        }
+        List<String> shown = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(maven.ourArtifacts())) {
+            for (Path archive : files.filter(file -> file.toString().endsWith("-javadoc.jar"))
+                    .toList()) {
+                try (ZipFile zip = new ZipFile(archive.toFile())) {
+                    zip.stream()
+                            .map(entry -> TYPE_PAGE.matcher(entry.getName()))
+                            .filter(Matcher::find)
+                            .forEach(page -> shown.add(page.group(1).replace('/', '.')));
+                }
+            }
+        }
+
+        assertThat(shown).contains("io.raftlite.node.RaftNode").isSubsetOf(promised);
     }
 
     @Test

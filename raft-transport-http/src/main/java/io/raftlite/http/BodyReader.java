@@ -27,7 +27,11 @@ import org.xnio.channels.StreamSourceChannel;
  * @hidden
  */
 public final class BodyReader {
-    /** Receives the result, on the I/O thread of the exchange and within a call of its handler. */
+    /**
+     * Receives the result, on the I/O thread of the exchange and within a call of its handler.
+     *
+     * @hidden
+     */
     public interface Sink {
         /** Receives the whole body. */
         void body(byte[] body);

@@ -111,7 +111,11 @@ public final class ByteBudget {
         return held.getAndUpdate(before -> before + more > limit ? before : before + more) + more <= limit;
     }
 
-    /** The bytes that one exchange has taken from the budget. After it is closed, it takes no more. */
+    /**
+     * The bytes that one exchange has taken from the budget. After it is closed, it takes no more.
+     *
+     * @hidden
+     */
     public final class Share implements AutoCloseable {
         private final AtomicLong ofClient;
         private final int divisor;

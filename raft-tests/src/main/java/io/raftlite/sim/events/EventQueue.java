@@ -6,6 +6,8 @@ import java.util.function.Function;
 /**
  * The clock and scheduler of a simulation: runs future events in order of time, and those of the same time in the order
  * in which they were added.
+ *
+ * @hidden
  */
 public final class EventQueue {
     private record Event(long atNanos, long number, Runnable action) implements Comparable<Event> {

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
  *
  * <p>The exit code is 0 if all transcripts are as expected, 1 if one differs from its file, and 2 if a file cannot be
  * read or a command cannot be executed; then an error names its line and column.
+ *
+ * @hidden
  */
 public final class Main {
     private Main() {}

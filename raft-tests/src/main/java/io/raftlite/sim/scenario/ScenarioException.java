@@ -1,6 +1,10 @@
 package io.raftlite.sim.scenario;
 
-/** A scenario cannot continue; the message begins with its name, the line and the column, both from 1. */
+/**
+ * A scenario cannot continue; the message begins with its name, the line and the column, both from 1.
+ *
+ * @hidden
+ */
 public final class ScenarioException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
