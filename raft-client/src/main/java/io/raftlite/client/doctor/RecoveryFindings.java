@@ -35,6 +35,17 @@ final class RecoveryFindings {
                     "the recovery of " + names(held) + " is held back" + reason(held),
                     CHOOSE_SIDE + "; in that case, repeat recover, and restart " + names(held)));
         }
+        List<StatusReport> leaders = asked.stream()
+                .filter(node -> node.isLeader() && node.recoveries() > 0)
+                .toList();
+        if (leaders.stream().anyMatch(one -> leaders.stream().anyMatch(other -> areRivals(one, other)))) {
+            return Optional.of(
+                    new Finding(
+                            true,
+                            "the cluster is split: " + names(leaders)
+                                    + " lead separate recoveries, and each takes writes",
+                            "stop all sides but one at once, and keep their directories; each may have writes that the others lack"));
+        }
         List<StatusReport> serving = with(ConditionCode.RECOVERED_BESIDE, asked);
         if (!examined.containsAll(serving)) {
             List<StatusReport> recovered =
@@ -55,6 +66,10 @@ final class RecoveryFindings {
                 "start the recovered nodes, or give their addresses; only if the recovery was a mistake, stop "
                         + left.get(0).ofNode().name()
                         + ", run raft-node reinstate with its --data, and start it again; all steps are in " + UNDO));
+    }
+
+    private static boolean areRivals(StatusReport one, StatusReport other) {
+        return one.recoveries() == other.recoveries() && !one.clusterId().equals(other.clusterId());
     }
 
     /** Returns whether a node was recovered already, and serves nothing because of the old members. It is not the cluster then. */

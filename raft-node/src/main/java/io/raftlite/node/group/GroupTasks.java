@@ -78,7 +78,14 @@ final class GroupTasks {
         Optional<Catalog> catalog =
                 config.group().isCatalog() ? Optional.of((Catalog) data.machine()) : Optional.empty();
         RecoverableGroup recoverable = new RecoverableGroup(
-                config, data.birth(), engine, data.directory(), catalog, this::isReady, group::change);
+                config,
+                data.birth(),
+                engine,
+                data.directory(),
+                catalog,
+                this::isReady,
+                () -> host.recovery().applier().held(config.group().name()).isPresent(),
+                group::change);
         host.recovery().add(recoverable);
         lifecycle.onStop(() -> host.recovery().remove(recoverable));
         if (!config.group().isRunTime()) {

@@ -175,7 +175,14 @@ final class GroupPlanner {
                 .filter(copy -> !copy.cluster().equals(source.cluster())
                         || !members.ids().contains(copy.node()))
                 .toList());
-        GroupOrder order = order(source.cluster(), pendingClusters(), Optional.empty(), removed);
+        SortedSet<String> retired = pendingClusters();
+        // An empty node may have joined the cluster of a plan that this one withdraws.
+        copies.stream()
+                .filter(copy -> mayJoin(copy, source))
+                .filter(copy -> all.stream()
+                        .allMatch(other -> other.isEmpty() || !other.cluster().equals(copy.cluster())))
+                .forEach(copy -> retired.add(copy.cluster()));
+        GroupOrder order = order(source.cluster(), retired, Optional.empty(), removed);
         SortedSet<String> leftOut = nodes(copies.stream()
                 .filter(copy ->
                         !copy.isEmpty() && !copy.isPending() && !copy.cluster().equals(source.cluster()))
@@ -271,11 +278,8 @@ final class GroupPlanner {
 
     private GroupOrder forcing(List<Copy> continuing, Copy source) {
         SortedSet<String> retired = pendingClusters();
-        // A fixed group may have begun at a node that has not learned of the run-time group with its name. It must not
-        // join that.
         copies.stream()
-                .filter(copy -> !copy.isEmpty()
-                        || copy.groupId().isEmpty() == source.groupId().isEmpty())
+                .filter(copy -> !copy.isEmpty() || mayJoin(copy, source))
                 .forEach(copy -> retired.add(copy.cluster()));
         long done = Math.max(
                 recoveries(continuing),
@@ -293,6 +297,11 @@ final class GroupPlanner {
                 continuing.stream().map(copy -> voter(copy, source)).toList();
         Configuration forced = new Configuration(voters, List.of(), done + 1);
         return order(DirectoryRecovery.clusterId(source.cluster(), forced), retired, Optional.of(forced), List.of());
+    }
+
+    /** A fixed group may have begun at a node that has not learned of the run-time group with its name. It must not join that. */
+    private static boolean mayJoin(Copy copy, Copy source) {
+        return copy.isEmpty() && copy.groupId().isEmpty() == source.groupId().isEmpty();
     }
 
     private static boolean canContinueIn(Copy copy, Copy pending) {

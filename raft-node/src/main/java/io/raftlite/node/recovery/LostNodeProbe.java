@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -137,15 +138,29 @@ final class LostNodeProbe {
      * @param recoveries a copy with fewer was left out by an earlier recovery
      */
     synchronized List<Copy> rivals(Target target, long recoveries) {
+        return rivals(target, recoveries, copy -> !copy.isPending());
+    }
+
+    private List<Copy> rivals(Target target, long recoveries, Predicate<Copy> counts) {
         Map<String, Copy> rivals = new TreeMap<>();
         responses.values().stream()
                 .flatMap(response -> response.report().stream())
                 .filter(report -> !report.isolated().contains(target.order.group()))
                 .flatMap(report -> copiesIn(report, target))
-                .filter(copy -> !copy.isPending() && !copy.cluster().equals(target.order.cluster()))
+                .filter(copy -> counts.test(copy) && !copy.cluster().equals(target.order.cluster()))
                 .filter(copy -> copy.configuration().recoveries() >= recoveries)
                 .forEach(copy -> rivals.put(copy.node(), copy));
         return List.copyOf(rivals.values());
+    }
+
+    /** Returns the lost nodes that have a recovery of their own, without this copy, by the last responses. It may not have had a leader yet. */
+    synchronized List<String> recoveredWithout(Target target, long formerRecoveries) {
+        return rivals(target, formerRecoveries + 1, _ -> true).stream()
+                .filter(copy -> target.lost.contains(copy.node()))
+                .filter(copy ->
+                        !copy.configuration().contains(target.copy.birth().self()))
+                .map(Copy::node)
+                .toList();
     }
 
     /** Asks the other survivors whether the recovery has had a leader. This copy may have voted, and missed the first entries. */

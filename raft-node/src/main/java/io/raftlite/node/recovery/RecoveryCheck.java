@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * A plan can still be replaced by one that keeps those few copies. A recovered directory has given them up already.
+ *
+ * <p>A node asks before it listens, so two that start together miss each other. Therefore it {@linkplain #askAgain asks again} once it listens.
  */
 final class RecoveryCheck {
     private static final Logger logger = LoggerFactory.getLogger(PlanApplier.class);
@@ -41,6 +43,7 @@ final class RecoveryCheck {
     private static final Duration MAX_START = Duration.ofMinutes(1);
 
     private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final String ANOTHER_RECOVERY = "the cluster is split: another recovery was found running at ";
 
     /**
      * Why a copy serves nothing.
@@ -59,6 +62,10 @@ final class RecoveryCheck {
     }
 
     private final LostNodeProbe probe;
+
+    /** It has only responses from after this node began to listen. */
+    private final LostNodeProbe secondProbe;
+
     private final PeerApiClient peers;
 
     /** Until when lost nodes may be starting. The groups share that time. */
@@ -67,6 +74,16 @@ final class RecoveryCheck {
     RecoveryCheck(PeerApiClient peers, Executor background) {
         this.peers = peers;
         this.probe = new LostNodeProbe(asked -> Survey.ask(asked, Survey.TIMEOUT, peers, background));
+        this.secondProbe = new LostNodeProbe(asked -> Survey.ask(asked, Survey.TIMEOUT, peers, background));
+    }
+
+    /** Looks for a lost node that was recovered too. Each of the two listens before it asks, so one at least finds the other. */
+    Optional<Hold> askAgain(LostNodeProbe.Target target, Configuration former, List<SurvivorReport.Node> others) {
+        var _ = secondProbe.gather(target, others);
+        List<String> rivals = secondProbe.recoveredWithout(target, former.recoveries());
+        return rivals.isEmpty() || secondProbe.hasHadLeader(target)
+                ? Optional.empty()
+                : Optional.of(Hold.stored(ANOTHER_RECOVERY + String.join(" and ", rivals)));
     }
 
     /**
@@ -86,7 +103,10 @@ final class RecoveryCheck {
             List<Copy> rivals = probe.rivals(target, former.recoveries());
             if (hasQuorum(rivals) || rivals.stream().anyMatch(rival -> hasLeader(rival, target.copy()))) {
                 String nodes = rivals.stream().map(Copy::node).collect(Collectors.joining(" and "));
-                return Optional.of(Hold.stored("the old cluster was found running at " + nodes));
+                boolean isRecovered =
+                        !probe.recoveredWithout(target, former.recoveries()).isEmpty();
+                return Optional.of(Hold.stored(
+                        (isRecovered ? ANOTHER_RECOVERY : "the old cluster was found running at ") + nodes));
             }
             if (isApplied) {
                 decision = new Decision(Reason.LOST_NODE_STARTING, startingQuorum(former, evidence));

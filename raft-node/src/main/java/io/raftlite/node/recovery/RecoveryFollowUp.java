@@ -112,7 +112,9 @@ public final class RecoveryFollowUp {
      */
     private void confirm(StagedPlan staged) {
         List<RecoverableGroup> held = groups.values().stream()
-                .filter(group -> group.engine().holdsElections() && !group.isHeld())
+                .filter(group -> group.engine().holdsElections()
+                        && !node.applier().awaitsSecondCheck(group.name())
+                        && !group.isHeld())
                 .filter(group -> staged.order(group.name())
                         .filter(order -> order.cluster().equals(group.birth().cluster()))
                         .isPresent())

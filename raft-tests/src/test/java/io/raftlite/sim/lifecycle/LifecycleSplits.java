@@ -62,6 +62,10 @@ final class LifecycleSplits {
         if (!isUsed || !prepare()) {
             return;
         }
+        if (random.happens(0.15)) {
+            recoverEachAlone();
+            return;
+        }
         production = new SplitWorkload(run, checker, random, random.oneOf(old));
         requireProduction("a group at rest takes no write over HTTP");
         production.start(groups);
@@ -134,6 +138,24 @@ final class LifecycleSplits {
 
     private static List<GroupHistory> withoutCatalog(List<GroupHistory> all) {
         return all.stream().filter(group -> !group.name.equals(Catalog.NAME)).toList();
+    }
+
+    /** A playbook recovers two nodes, each as the only member, and starts them together. */
+    private void recoverEachAlone() {
+        List<LifecycleHost> both = List.of(survivors.get(0), old.get(0));
+        nodes.stop(survivors);
+        nodes.stop(old);
+        for (LifecycleHost host : both) {
+            checker.assign(host, Side.RECOVERED);
+            nodes.command(host, lines -> OfflineRecovery.run(host.id().value(), lines));
+        }
+        // The faults that were aimed at the commands end, so that the two reach each other.
+        run.threads().sleep(10 * SECOND);
+        run.hosts().forEach(LifecycleHost::endFaults);
+        both.forEach(LifecycleHost::release);
+        run.threads().sleep(40 * SECOND);
+        checker.requireOneRecovery();
+        run.count(LifecycleSituation.TWO_NODES_RECOVERED_ALONE, true);
     }
 
     /** The drill of the manual. Without groups, a copy at another address must not stop production without the mark either. */

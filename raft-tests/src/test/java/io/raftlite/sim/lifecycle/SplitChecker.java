@@ -68,6 +68,9 @@ final class SplitChecker {
     /** The survivors that must have found the old side alive, and whose recovery was not repeated since. */
     private final Set<LifecycleHost> held = new HashSet<>();
 
+    /** The recovered copies that have known a leader. */
+    private final Set<Copy> led = new HashSet<>();
+
     private final List<String> leadersDespiteHold = new ArrayList<>();
     private long lastNumber = FIRST_NUMBER;
 
@@ -143,7 +146,15 @@ final class SplitChecker {
         }
     }
 
+    /** Checks two nodes that were each recovered as the only member, and could reach each other. */
+    void requireOneRecovery() {
+        require(
+                led.stream().filter(copy -> copy.group == run.checker().root()).count() <= 1,
+                "two recoveries of one cluster have a leader");
+    }
+
     private void hasLeader(Copy survivor, Status status) {
+        led.add(survivor);
         if (!hasPassed && (held.contains(survivor.host) || reachesOldQuorum(survivor.host))) {
             // The run fails when the drill ends, so that a client may first show what this costs.
             held.add(survivor.host);
