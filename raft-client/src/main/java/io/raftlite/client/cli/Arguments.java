@@ -26,6 +26,7 @@ final class Arguments {
     private final Set<String> given = new HashSet<>();
     private CommandLine command;
     private boolean hasUnknownOption;
+    private int namesBeforeDashes;
     private int next;
 
     private Arguments(CommandLine root, List<String> typed) {
@@ -47,40 +48,25 @@ final class Arguments {
         while (next < typed.size()) {
             String word = typed.get(next++);
             if (word.equals("--")) {
-                requireName();
+                namesBeforeDashes = words.size();
                 words.addAll(typed.subList(next, typed.size()));
                 break;
             }
             if (isOption(word)) {
                 option(word);
-            } else if (words.isEmpty() && isSubcommand(word)) {
+            } else if (words.isEmpty() && command.getSubcommands().containsKey(word)) {
                 command = Objects.requireNonNull(command.getSubcommands().get(word));
                 sorted.add(word);
             } else {
                 words.add(word);
             }
         }
+        requireForm();
         if (!words.isEmpty()) {
             sorted.add("--");
             sorted.addAll(words);
         }
         return sorted.toArray(String[]::new);
-    }
-
-    /**
-     * Returns whether a word counts as a subcommand only if {@code --} follows. Without it, the word begins a text to
-     * replicate.
-     */
-    static boolean needsDashes(String subcommand) {
-        return subcommand.equals("lock") || subcommand.equals("elect");
-    }
-
-    /**
-     * Returns whether a word counts as a subcommand only if one of its own options follows. Without one, the word begins a text to
-     * replicate.
-     */
-    static boolean needsOption(String subcommand) {
-        return subcommand.equals("import") || subcommand.equals("export");
     }
 
     /** Returns how a subcommand is typed, with the dashes or the option that it needs. */
@@ -89,42 +75,29 @@ final class Arguments {
                 + switch (subcommand) {
                     case "import" -> " --file FILE";
                     case "export" -> " --prefix PREFIX";
-                    default -> needsDashes(subcommand) ? " NAME -- COMMAND" : "";
+                    case "lock", "elect" -> " NAME -- COMMAND";
+                    default -> "";
                 };
-    }
-
-    /** Returns whether an option follows that a text to replicate cannot have. A mistyped one counts, so that its error names the subcommand. */
-    private boolean hasOwnOption() {
-        return typed.subList(next, typed.size()).stream()
-                .takeWhile(later -> !later.equals("--"))
-                .filter(Arguments::isOption)
-                .anyMatch(later -> find(later.split("=", 2)[0])
-                        .or(() -> find(later.substring(0, 2)).filter(Arguments::takesValue))
-                        .map(OptionSpec::usageHelp)
-                        .orElse(true));
     }
 
     private static boolean isOption(String word) {
         return OPTION.matcher(word).matches() && !NEGATIVE_NUMBER.matcher(word).matches();
     }
 
-    private boolean isSubcommand(String word) {
-        return command.getSubcommands().containsKey(word)
-                && (!needsOption(word) || hasOwnOption())
-                && (!needsDashes(word)
-                        || typed.subList(next, typed.size()).stream()
-                                .anyMatch(later -> later.equals("--") || later.equals("--help")));
-    }
-
-    /**
-     * Requires the name of the lock or election before {@code --}, or the first word after it would become the name. An
-     * unknown option's value also counts as a word, so picocli reports that option first.
-     */
-    private void requireName() {
-        if (needsDashes(command.getCommandName()) && words.size() != 1 && !hasUnknownOption) {
+    /** Refuses words with the right form of their command. An unknown option's value also counts as a word, so picocli reports that first. */
+    private void requireForm() {
+        String name = command.getCommandName();
+        if (hasUnknownOption || given.contains("--help")) {
+            return;
+        }
+        if ((name.equals("lock") || name.equals("elect")) && namesBeforeDashes != 1) {
             throw new UsageException(
                     "one name comes before --, and the command after it",
-                    "for example: raft-client " + command.getCommandName() + " jobs/nightly -- ./backup.sh --all");
+                    "for example: raft-client " + name + " jobs/nightly -- ./backup.sh --all");
+        }
+        if ((name.equals("import") || name.equals("export")) && !words.isEmpty()) {
+            throw new UsageException(
+                    name + " takes only options; nothing was done", "did you mean '" + usage(name) + "'?");
         }
     }
 

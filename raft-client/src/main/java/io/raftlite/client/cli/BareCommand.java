@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /**
  * Builds a command from words without a subcommand, as in {@code raft-client "SET x=100"}.
  *
- * <p>Any text can be replicated, so a mistyped subcommand would stay in the log. Therefore, words that look like a
- * subcommand are refused, and so is a single word.
+ * <p>Any text can be replicated, so a mistyped subcommand would stay in the log, and seem to succeed. Therefore free text must be one argument
+ * of several words.
  */
 final class BareCommand {
     private static final int MAX_TYPOS = 2;
@@ -49,44 +49,48 @@ final class BareCommand {
     /**
      * Joins the words with single spaces.
      *
-     * @throws UsageException if they are not a command, or look like a mistyped subcommand
+     * @throws UsageException unless they are a command of the store, or a text in one argument
      */
-    static String of(List<String> words, List<String> subcommands) {
+    static String of(List<String> words) {
         if (words.stream().allMatch(String::isBlank)) {
             throw new UsageException("the command is empty", "for example: raft-client \"SET x=100\"");
         }
         String first = words.get(0);
         requirePlainSpaces(first);
-        boolean isOneWord = first.chars().noneMatch(Character::isWhitespace);
-        String usage = USAGES.get(first.toUpperCase(Locale.ROOT));
-        if (isOneWord && usage == null) {
-            Optional<String> near = nearest(first, subcommands);
-            if (near.isPresent()) {
-                throw new UsageException(
-                        "there is no command '" + first + "'; did you mean '" + near.get() + "'?",
-                        "to replicate the text as it is: raft-client submit "
-                                + DisplayText.shellQuoted(String.join(" ", words)));
-            }
-        }
-        if (words.size() == 1 && isOneWord) {
-            if (usage != null) {
-                throw new UsageException(
-                        "'" + first + "' is not complete; did you mean '" + usage + "'?",
-                        "list the commands: raft-client --help");
-            }
-            if (Arguments.needsOption(first)) {
-                throw new UsageException("'" + first + "' needs an option", "for example: " + Arguments.usage(first));
-            }
-            if (Arguments.needsDashes(first)) {
-                throw new UsageException(
-                        "'" + first + "' needs a name, and a command after --",
-                        "for example: " + Arguments.usage(first));
-            }
+        boolean isOneWord = words.size() == 1 && first.chars().noneMatch(Character::isWhitespace);
+        String usage = USAGES.get(firstWord(first).toUpperCase(Locale.ROOT));
+        if (usage != null && isOneWord) {
             throw new UsageException(
-                    "there is no command '" + first + "'",
-                    "to replicate the word as it is: raft-client submit " + DisplayText.shellQuoted(first));
+                    "'" + first + "' is not complete; did you mean '" + usage + "'?",
+                    "list the commands: raft-client --help");
         }
-        return String.join(" ", words);
+        if (usage == null && (isOneWord || words.size() > 1)) {
+            throw new UsageException(
+                    "there is no command '" + first + "'"
+                            + nearestUsage(first, RaftClientCommand.commandNames())
+                                    .map(near -> "; did you mean '" + near + "'?")
+                                    .orElse(""),
+                    "to replicate the text as it is: raft-client submit "
+                            + DisplayText.shellQuoted(String.join(" ", words)));
+        }
+        return join(words);
+    }
+
+    /** Joins the words with single spaces; refuses one that the store would split, although the user has quoted it. */
+    static String join(List<String> words) {
+        Optional<String> split = splitArgument(words);
+        if (split.isEmpty()) {
+            return String.join(" ", words);
+        }
+        String verb = firstWord(words.get(0)).toUpperCase(Locale.ROOT);
+        String argument = DisplayText.shellQuoted(split.get());
+        throw new UsageException(
+                verb + " would take " + argument + " as separate words; nothing was done",
+                switch (verb) {
+                    case "DEL" -> "for one key with a space: raft-client del " + argument;
+                    case "INCR" -> "the key of a counter is one word";
+                    default -> "for a key or value with a space: " + Submitter.TRANSACTION_USAGE;
+                });
     }
 
     /** Returns an argument that the store takes for several words, as in {@code DEL "plan old"}. It has no lambda, for {@link FastPath}. */
@@ -102,7 +106,7 @@ final class BareCommand {
         return Optional.empty();
     }
 
-    /** Refuses a verb next to a no-break space, as pasted from web pages. A 1.1 node would log it as text and report OK. */
+    /** Refuses a verb next to a no-break space, as pasted from web pages. */
     static void requirePlainSpaces(String command) {
         // The pattern is no constant, because FastPath loads this class and must start quickly.
         Matcher first = Pattern.compile(BLANK + "*+(\\p{Alpha}{3,6})" + BLANK).matcher(command);
@@ -124,7 +128,7 @@ final class BareCommand {
         if (word.length() > MAX_WORD_LENGTH) {
             return Optional.empty();
         }
-        String lower = word.toLowerCase(Locale.ROOT);
+        String lower = word.equals("rm") ? "del" : word.toLowerCase(Locale.ROOT);
         List<String> commands = Stream.concat(
                         names.stream().filter(name -> !name.contains(" ")),
                         USAGES.keySet().stream().sorted().map(verb -> verb.toLowerCase(Locale.ROOT)))
@@ -152,8 +156,7 @@ final class BareCommand {
     }
 
     private static int maxTypos(String subcommand) {
-        // Two letters turn "recover" into "remove", which scripts may send as a command of their own.
-        return subcommand.length() < 5 || subcommand.equals("recover") ? 1 : MAX_TYPOS;
+        return subcommand.length() < 5 ? 1 : MAX_TYPOS;
     }
 
     /** Returns the number of letters to insert, delete, replace, or swap with their neighbour. */

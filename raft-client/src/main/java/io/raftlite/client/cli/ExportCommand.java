@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "export",
         description = {
             "Writes the keys with a prefix as JSON Lines, all from one moment.",
-            "Give at least one option. For all keys on standard output, give --prefix \"\"."
+            "Without --prefix, it writes all keys."
         },
         footer = "raft-client export --prefix config/ -f config.jsonl")
 final class ExportCommand extends Subcommand {

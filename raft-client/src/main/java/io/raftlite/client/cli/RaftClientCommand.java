@@ -38,7 +38,7 @@ import picocli.CommandLine.ScopeType;
         customSynopsis = "raft-client [OPTIONS] COMMAND",
         description = {
             "Reads, writes and operates a Raft Lite cluster. Any endpoint will do: the client finds the leader.",
-            "In place of a command, you can give a text to replicate."
+            "In place of a command, you can give a text to replicate, as one argument."
         },
         footer = {
             "raft-client \"SET x=100\"   # prints OK",
@@ -179,7 +179,7 @@ final class RaftClientCommand implements Callable<Integer> {
     @Option(
             names = Strict.OPTION,
             scope = ScopeType.INHERIT,
-            description = "refuse text that is no command of the store, as scripts should; else RAFT_STRICT=true")
+            description = "also refuse a quoted text that is no command of the store; else RAFT_STRICT=true")
     private boolean strict;
 
     @Option(names = "--yes", scope = ScopeType.INHERIT, description = "answer yes to every question")
@@ -262,15 +262,8 @@ final class RaftClientCommand implements Callable<Integer> {
         if (words.isEmpty()) {
             return submitInput();
         }
-        boolean hasDashes = terminal.arguments().contains("--");
-        List<String> subcommands = SUBCOMMANDS.keySet().stream()
-                .filter(name -> hasDashes || !Arguments.needsDashes(name))
-                .filter(name -> !Arguments.needsOption(name))
-                .toList();
-        String command = BareCommand.of(words, subcommands);
-        Submitter submitter = new Submitter(this);
-        submitter.noteSplitArgument(words);
-        return submitter.submit(command, fastPath);
+        String command = BareCommand.of(words);
+        return new Submitter(this).submit(command, fastPath);
     }
 
     /** Submits standard input like {@code submit}, if there is any. */

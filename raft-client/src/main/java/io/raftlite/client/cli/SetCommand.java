@@ -34,7 +34,7 @@ final class SetCommand extends Subcommand {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "read the value from this file, without the end of its last line")
+            description = "read the value from this file, with all its line ends")
     private @Nullable Path file;
 
     @Option(names = "--binary", description = "store the bytes of the file or of standard input unchanged")
@@ -136,14 +136,12 @@ final class SetCommand extends Subcommand {
         }
         try (TextInput input = TextInput.open(source, root().terminal().in())) {
             String text = text(input);
-            // Whoever pipes one line, as from echo, does not mean its end.
-            boolean isPipedLine = source.toString().equals(STANDARD_INPUT) && text.indexOf('\n') < 0;
             if (input.isUtf16()) {
                 context().note("note: the value was converted from UTF-16 to UTF-8; " + BINARY_HINT);
-            } else if (input.hasDroppedLineEnd() && !isPipedLine) {
-                context().note("note: the value lacks the end of the last line; " + BINARY_HINT);
             }
-            return Content.of(text);
+            // Whoever pipes one line, as from echo, does not mean its end.
+            String line = TextInput.withoutEnd(text);
+            return Content.of(file == null && line.indexOf('\n') < 0 ? line : text);
         }
     }
 

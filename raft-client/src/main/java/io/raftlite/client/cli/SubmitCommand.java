@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "submit",
         description = {
             "Replicates the words as one command, or each line of a file or of standard input.",
-            "Blank lines and those that begin with # are skipped."
+            "Each line must be a command of the store. Blank lines and those that begin with # are skipped."
         },
         footer = {"raft-client submit \"SET x=100\"", "raft-client submit -f commands.txt"})
 final class SubmitCommand extends Subcommand {
@@ -51,8 +51,7 @@ final class SubmitCommand extends Subcommand {
         CommandContext context = context();
         Submitter submitter = new Submitter(root());
         if (hasWords) {
-            submitter.noteSplitArgument(words);
-            return submitter.submit(String.join(" ", words));
+            return submitter.submit(BareCommand.join(words));
         }
         if (source.toString().equals("-") && root().terminal().interactive()) {
             context.note("Type one command per line; Ctrl-D ends.");

@@ -6,63 +6,25 @@ import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
-import io.raftlite.client.text.DisplayText;
 import io.raftlite.protocol.ErrorCodes;
 import java.io.IOException;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Submits commands and prints their outcomes. */
 final class Submitter {
     private static final String COMMENT = "#";
-    private static final String TRANSACTION_USAGE = "raft-client submit --txn FILE";
+    static final String TRANSACTION_USAGE = "raft-client submit --txn FILE";
+    private static final Pattern SPACED_SETTING = Pattern.compile("(?i)\\s*(SET|UPDATE)\\s+[^\\s=]+\\s+=\\s");
     private static final int MAX_QUOTED_LENGTH = 40;
-
-    /** Recognises a transaction among lines of commands. Its conditions would be replicated as text, and its writes done anyway. */
-    private static final class TransactionDetector {
-        private int conditionLine;
-        private boolean hasWrite;
-
-        /** Adds a line, and returns whether the lines so far have both a condition and a write. */
-        private boolean add(String line, int number) {
-            String verb = BareCommand.firstWord(line);
-            hasWrite |= BareCommand.isVerb(verb) ? !verb.equalsIgnoreCase("GET") : TransactionText.isWrite(line);
-            if (conditionLine == 0 && !BareCommand.isVerb(verb) && TransactionText.isCondition(line)) {
-                conditionLine = number;
-            }
-            return hasWrite && conditionLine > 0;
-        }
-
-        private UsageException refusal(String outcome) {
-            return new UsageException(
-                    "line " + conditionLine + " is the condition of a transaction, which would be ignored here"
-                            + outcome,
-                    "use " + TRANSACTION_USAGE);
-        }
-    }
 
     private final CommandContext context;
     private final boolean isStrict;
-    private boolean isNoted;
 
     Submitter(RaftClientCommand root) {
         this.isStrict = root.isStrict();
         this.context = root.open();
-    }
-
-    /** Says so if the store will split one of these arguments, although the user has quoted it. */
-    void noteSplitArgument(List<String> words) {
-        BareCommand.splitArgument(words).map(DisplayText::shellQuoted).ifPresent(argument -> {
-            String verb = BareCommand.firstWord(words.get(0)).toUpperCase(Locale.ROOT);
-            String advice = switch (verb) {
-                case "DEL" -> "for one key with a space: raft-client del " + argument;
-                case "INCR" -> "the key of a counter is one word";
-                default -> "for a key or value with a space: " + TRANSACTION_USAGE;
-            };
-            context.note("note: " + verb + " takes " + argument + " as separate words; " + advice);
-        });
     }
 
     /** Submits one command; returns the exit code. */
@@ -82,8 +44,7 @@ final class Submitter {
         try {
             Applied applied = CommandContext.await(context.client().submit(command, fastPath.idempotencyKey()));
             int exitCode = printDone(applied.result(), applied.index(), applied.term());
-            if (isText && !isNoted) {
-                isNoted = true;
+            if (isText) {
                 context.note("note: " + noCommand(command) + ": the text was replicated as it is, and changed no key"
                         + " (--strict refuses it); " + advice(command));
             }
@@ -118,7 +79,7 @@ final class Submitter {
 
     /** Returns what to type instead of a text that is no command. */
     private static String advice(String text) {
-        Optional<String> nearest = TransactionText.isCondition(text)
+        Optional<String> nearest = BareCommand.firstWord(text).equalsIgnoreCase("if")
                 ? Optional.of(TRANSACTION_USAGE)
                 : BareCommand.nearestUsage(BareCommand.firstWord(text), RaftClientCommand.commandNames());
         return nearest.map(usage -> "did you mean '" + usage + "'?")
@@ -146,18 +107,15 @@ final class Submitter {
      * @return the exit code: 1 if any result was negative
      */
     int submitLines(TextInput lines) throws IOException {
-        refuseTransaction(lines.preview());
-        TransactionDetector detector = new TransactionDetector();
+        // A transaction's condition may follow its writes, so the lines that have arrived are checked before any is
+        // sent.
+        try (TextInput preview = lines.preview()) {
+            requireCommands(preview);
+        }
         int exitCode = ExitCode.DONE;
         try {
-            for (Optional<String> line = lines.line(); line.isPresent(); line = lines.line()) {
-                String command = line.get().stripTrailing();
-                if (detector.add(command, lines.lines())) {
-                    throw detector.refusal("");
-                }
-                if (!command.isEmpty() && !command.stripLeading().startsWith(COMMENT)) {
-                    exitCode = Math.max(exitCode, submit(command));
-                }
+            for (Optional<String> command = nextCommand(lines); command.isPresent(); command = nextCommand(lines)) {
+                exitCode = Math.max(exitCode, submit(command.get()));
             }
             return exitCode;
         } catch (UsageException unreadable) {
@@ -179,19 +137,32 @@ final class Submitter {
         }
     }
 
-    /** Checks the lines that have arrived before any is sent, because a condition may follow the writes. */
-    private static void refuseTransaction(TextInput preview) throws IOException {
-        TransactionDetector detector = new TransactionDetector();
-        boolean isTransaction = false;
+    private static void requireCommands(TextInput lines) throws IOException {
         try {
-            for (Optional<String> line = preview.line(); line.isPresent() && !isTransaction; line = preview.line()) {
-                isTransaction = detector.add(line.get(), preview.lines());
+            while (nextCommand(lines).isPresent()) {}
+        } catch (UsageException wrong) {
+            throw new UsageException(wrong.getMessage() + "; nothing was done", wrong.hint());
+        }
+    }
+
+    /** Returns the next line that is neither blank nor a comment, and refuses one that is no command of the store. */
+    private static Optional<String> nextCommand(TextInput lines) throws IOException {
+        for (Optional<String> line = lines.line(); line.isPresent(); line = lines.line()) {
+            String command = line.get().stripTrailing();
+            if (command.isEmpty() || command.stripLeading().startsWith(COMMENT)) {
+                continue;
             }
-        } catch (UsageException unreadable) {
-            // The line is reported in its turn, unless the preview has only cut a character.
+            BareCommand.requirePlainSpaces(command);
+            if (!BareCommand.isVerb(BareCommand.firstWord(command))) {
+                throw new UsageException("line " + lines.lines() + ": " + noCommand(command), advice(command));
+            }
+            if (SPACED_SETTING.matcher(command).lookingAt()) {
+                throw new UsageException(
+                        "line " + lines.lines() + ": the space after = would become part of the value",
+                        "write SET key=value; for the steps of a transaction, use " + TRANSACTION_USAGE);
+            }
+            return Optional.of(command);
         }
-        if (isTransaction) {
-            throw detector.refusal("; nothing was done");
-        }
+        return Optional.empty();
     }
 }

@@ -33,13 +33,14 @@ final class TextInput implements AutoCloseable {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private final String name;
+    private final @Nullable Path file;
     private final Queue<String> pendingLines = new ArrayDeque<>();
     private InputStream in;
     private @Nullable InputStreamReader reader;
-    private boolean hasDroppedLineEnd;
     private int lines;
 
-    private TextInput(InputStream in, String name) {
+    private TextInput(InputStream in, String name, @Nullable Path file) {
+        this.file = file;
         this.in = in;
         this.name = name;
     }
@@ -50,7 +51,9 @@ final class TextInput implements AutoCloseable {
      * @throws UsageException if there is no such file
      */
     static TextInput open(Path file, InputStream standardInput) throws IOException {
-        return file.toString().equals("-") ? standard(standardInput) : new TextInput(openFile(file), file.toString());
+        return file.toString().equals("-")
+                ? standard(standardInput)
+                : new TextInput(openFile(file), file.toString(), file);
     }
 
     /** Returns the unchanged bytes of a file, or of standard input; throws like {@link #open}. */
@@ -77,14 +80,14 @@ final class TextInput implements AutoCloseable {
     }
 
     static TextInput standard(InputStream standardInput) {
-        return new TextInput(standardInput, "standard input");
+        return new TextInput(standardInput, "standard input", null);
     }
 
-    /**
-     * Returns a copy of the beginning, before any line is read. It waits only for the first bytes, so the copy of a pipe may end
-     * anywhere.
-     */
+    /** Returns a copy, before any line is read: all of a regular file, and else the whole lines that arrive first. */
     TextInput preview() throws IOException {
+        if (file != null && Files.isRegularFile(file)) {
+            return new TextInput(openFile(file), name, file);
+        }
         byte[] head = new byte[PREVIEW_BYTES];
         int length = in.read(head);
         if (length < 0) {
@@ -94,7 +97,14 @@ final class TextInput implements AutoCloseable {
         } else {
             in = new SequenceInputStream(new ByteArrayInputStream(Arrays.copyOf(head, length)), in);
         }
-        return new TextInput(new ByteArrayInputStream(head, 0, Math.max(0, length)), name);
+        int end = Math.max(0, length);
+        while (end > 0 && head[end - 1] != '\n') {
+            end--;
+        }
+        // In UTF-16 with its low byte first, a zero completes the line feed.
+        boolean isLittleEndian = end > 0 && head[0] == (byte) 0xFF;
+        return new TextInput(
+                new ByteArrayInputStream(head, 0, isLittleEndian ? Math.min(end + 1, length) & ~1 : end), name, null);
     }
 
     /** Returns the number of lines read. */
@@ -105,11 +115,6 @@ final class TextInput implements AutoCloseable {
     /** Returns whether the text has been read as UTF-16. */
     boolean isUtf16() {
         return reader != null && !Charset.forName(reader.getEncoding()).equals(StandardCharsets.UTF_8);
-    }
-
-    /** Returns whether {@link #all} has dropped the end of the last line. */
-    boolean hasDroppedLineEnd() {
-        return hasDroppedLineEnd;
     }
 
     /** Returns the next line without its end; empty if there is none. */
@@ -129,7 +134,7 @@ final class TextInput implements AutoCloseable {
         return Optional.of(pendingLines.remove());
     }
 
-    /** Returns the whole text, without the end of the last line. */
+    /** Returns the whole text, with its line ends. */
     String all() throws IOException {
         StringBuilder text = new StringBuilder();
         lines = 1;
@@ -138,12 +143,11 @@ final class TextInput implements AutoCloseable {
             requireSize(text.length());
             lines++;
         }
-        String value = withoutEnd(text.toString());
-        hasDroppedLineEnd = value.length() < text.length();
-        return value;
+        return text.toString();
     }
 
-    private static String withoutEnd(String text) {
+    /** Returns a text without the end of its last line. */
+    static String withoutEnd(String text) {
         int end = text.endsWith("\n") ? text.length() - 1 : text.length();
         return text.substring(0, end < text.length() && end > 0 && text.charAt(end - 1) == '\r' ? end - 1 : end);
     }

@@ -92,16 +92,6 @@ final class TransactionText {
         return text;
     }
 
-    /** Returns whether a line has the form of a condition. */
-    static boolean isCondition(String line) {
-        return matchesAny(line, IF_ABSENT, IF_VERSION, IF_VALUE);
-    }
-
-    /** Returns whether a line has the form of a step that changes keys. */
-    static boolean isWrite(String line) {
-        return matchesAny(line, SET, DELETE, DELETE_PREFIX);
-    }
-
     private static boolean matchesAny(String line, Pattern... forms) {
         String part = BLANKS_AROUND.matcher(line).replaceAll("");
         return Stream.of(forms).anyMatch(form -> form.matcher(part).matches());

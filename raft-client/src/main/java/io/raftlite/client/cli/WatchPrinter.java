@@ -122,28 +122,28 @@ final class WatchPrinter {
         return open == null ? start : open.position();
     }
 
-    /** Returns the value for RAFT_VALUE, or "" if it does not fit. An unset variable would mean a deleted key. */
-    private String environmentValue(String key, String value) {
-        if (value.indexOf('\0') < 0 && value.getBytes(StandardCharsets.UTF_8).length <= MAX_VALUE_BYTES) {
-            return value;
+    /** Returns a text for a variable, and refuses one that does not fit: the command would act on something else. */
+    private static String inVariable(String variable, String key, String text) {
+        if (text.indexOf('\0') < 0 && text.getBytes(StandardCharsets.UTF_8).length <= MAX_VALUE_BYTES) {
+            return text;
         }
-        context.note("note: the value of '" + key
-                + "' does not fit into RAFT_VALUE, which is empty; read it with raft-client get");
-        return "";
+        throw new UsageException(
+                "the command was not run for the key " + KeyLines.key(key) + ", because " + variable
+                        + " holds at most 128 KiB, and no NUL",
+                "leave out --exec, and read the output of -o json, which has every value whole");
     }
 
     /** Runs the {@code --exec} command and waits for it, so that changes are handled one at a time. */
     private void run(KeyChange change, ChildProcess command) {
         Map<String, String> variables = new HashMap<>();
-        // No variable can have a NUL.
-        variables.put("RAFT_KEY", change.key().indexOf('\0') < 0 ? change.key() : KeyLines.key(change.key()));
         variables.put("RAFT_INDEX", String.valueOf(change.index()));
         variables.put("RAFT_POSITION", position());
-        change.bytes().map(Content::of).ifPresent(value -> {
-            variables.put("RAFT_VALUE", environmentValue(change.key(), value.toString()));
-            variables.put("RAFT_ENCODING", value.isBinary() ? "base64" : "text");
-        });
         try {
+            variables.put("RAFT_KEY", inVariable("RAFT_KEY", change.key(), change.key()));
+            change.bytes().map(Content::of).ifPresent(value -> {
+                variables.put("RAFT_VALUE", inVariable("RAFT_VALUE", change.key(), value.toString()));
+                variables.put("RAFT_ENCODING", value.isBinary() ? "base64" : "text");
+            });
             int exitCode = command.run(variables);
             if (exitCode != 0) {
                 context.note("note: the command for '" + change.key() + "' has ended with " + exitCode);

@@ -130,10 +130,16 @@ class ArgumentsTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "lock                               | raft-client lock NAME -- COMMAND",
-                "elect                              | raft-client elect NAME -- COMMAND",
-                "lok jobs -- date                   | did you mean 'lock'?",
-                "LOCK jobs -- date                  | did you mean 'lock'?",
+                "lock                               | one name comes before --",
+                "elect                              | one name comes before --",
+                "lock jobs ./run.sh                 | one name comes before --",
+                "elect jobs ./run.sh                | one name comes before --",
+                "export app/                        | did you mean 'raft-client export --prefix PREFIX'?",
+                "rm cart                            | did you mean 'raft-client del'?",
+                "delete cart                        | did you mean 'raft-client del'?",
+                "hello world                        | there is no command 'hello'",
+                "lok jobs -- date                   | did you mean 'raft-client lock NAME -- COMMAND'?",
+                "LOCK jobs -- date                  | did you mean 'raft-client lock NAME -- COMMAND'?",
                 "elect jobs --wait 3s -- date       | has no option '--wait'",
                 "lock jobs --ttl -- date            | --ttl needs a value: DURATION",
                 "submit transfer.txt --txn          | --txn needs a value: FILE",
@@ -203,10 +209,10 @@ class ArgumentsTest {
     }
 
     @Test
-    void strict_variable_refuses_a_lock_without_dashes_but_no_command_of_the_store() {
+    void strict_variable_refuses_a_text_but_no_command_of_the_store() {
         cli.withVariable("RAFT_STRICT", "true");
 
-        assertThat(cli.run("lock", "jobs", "./run")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.run("lock jobs ./run")).isEqualTo(ExitCode.USAGE);
         assertThat(cli.run("incr", "x")).isZero();
         assertThat(cli.with(" update\tx=1").run()).isZero();
         assertThat(cli.withVariable("RAFT_STRICT", "ture").run("set", "x", "2")).isEqualTo(ExitCode.USAGE);
@@ -247,5 +253,13 @@ class ArgumentsTest {
         assertThat(cli.run("help", "check", "perf")).isZero();
 
         assertThat(cli.out()).startsWith("Usage: raft-client ").contains("Usage: raft-client members add ");
+    }
+
+    @Test
+    void import_without_its_option_is_refused() {
+        assertThat(cli.run("import", "keys.jsonl")).isEqualTo(ExitCode.USAGE);
+
+        assertThat(cli.err()).contains("did you mean 'raft-client import --file FILE'?");
+        assertThat(submitted(node)).isEmpty();
     }
 }

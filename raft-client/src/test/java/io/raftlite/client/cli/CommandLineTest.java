@@ -90,7 +90,7 @@ class CommandLineTest {
         assertThat(run("stauts")).isEqualTo(2);
         assertThat(run("sett", "x", "1")).isEqualTo(2);
 
-        assertThat(err.toString()).contains("did you mean 'status'?").contains("did you mean 'set'?");
+        assertThat(err.toString()).contains("did you mean 'raft-client status'?", "did you mean 'raft-client set'?");
         assertThat(submitted()).isEmpty();
     }
 
@@ -112,20 +112,6 @@ class CommandLineTest {
         assertThat(run("set", "x", "1")).isEqualTo(5);
 
         assertThat(err.toString()).contains("hint: ", "http://USER:PASSWORD@HOST");
-    }
-
-    /** Earlier releases have no subcommands {@code lock} and {@code elect}, and replicate these words as text. */
-    @Test
-    void lock_is_a_text_unless_a_command_follows_two_dashes() {
-        node.on(SUBMIT, ok("OK", 7, 2));
-
-        assertThat(run("lock", "door")).isZero();
-        assertThat(run("lock", "--", "./backup.sh")).isEqualTo(2);
-
-        assertThat(submitted()).containsExactly("lock door");
-        assertThat(err.toString())
-                .contains("replicated as it is", "raft-client lock NAME -- COMMAND")
-                .contains("one name comes before --");
     }
 
     @Test

@@ -14,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands read from files and from standard input. */
 class InputTest {
@@ -60,9 +62,8 @@ class InputTest {
 
         assertThat(cli.run("submit", "-f", file.toString())).isEqualTo(2);
 
-        assertThat(submitted()).containsExactly("SET a=1");
-        assertThat(cli.err())
-                .contains(file + ", line 2 is not text in UTF-8", "save it as UTF-8; the lines before it are done");
+        assertThat(submitted()).isEmpty();
+        assertThat(cli.err()).contains(file + ", line 2 is not text in UTF-8", "nothing was done", "save it as UTF-8");
     }
 
     @Test
@@ -73,7 +74,7 @@ class InputTest {
         assertThat(cli.with("5\n").run("set", "b", "-")).isZero();
         assertThat(cli.with("6\n").run("set", "c", "-f", "-")).isZero();
 
-        assertThat(submitted()).containsExactly("SET a=one\ntwo ", "SET b=5", "SET c=6");
+        assertThat(submitted()).containsExactly("SET a=one\ntwo \r\n", "SET b=5", "SET c=6\n");
     }
 
     @Test
@@ -85,7 +86,7 @@ class InputTest {
         assertThat(cli.run("set", "a", "--file", key.toString())).isZero();
         assertThat(cli.with("\uFEFFx".getBytes(UTF_16LE)).run("set", "a", "-")).isZero();
 
-        assertThat(cli.err().lines()).hasSize(2).allMatch(line -> line.endsWith("--binary keeps every byte"));
+        assertThat(cli.err().lines()).hasSize(1).allMatch(line -> line.endsWith("--binary keeps every byte"));
     }
 
     @Test
@@ -99,23 +100,30 @@ class InputTest {
         assertThat(cli.err()).contains("is not text in UTF-8", "--binary");
     }
 
-    @Test
-    void a_file_of_text_has_one_note() {
-        assertThat(cli.with("a=1\nif b = 2\nGET c\n").run()).isZero();
+    @ParameterizedTest
+    @ValueSource(strings = {"delete cart", "set balance = 90", "a=1"})
+    void a_line_that_is_no_command_keeps_all_lines_from_being_sent(String line) throws IOException {
+        String lines = "SET a=1\n" + line + "\n";
+        Path file = Files.writeString(directory.resolve("steps"), "#".repeat(5 << 20) + "\n" + lines);
 
-        assertThat(submitted()).hasSize(3);
-        assertThat(cli.err().lines()).singleElement().asString().startsWith("note: 'a=1' is not a command");
+        assertThat(cli.run("submit", "-f", file.toString())).isEqualTo(2);
+        assertThat(cli.with(lines).run()).isEqualTo(2);
+        assertThat(cli.with(("\uFEFF" + lines).getBytes(UTF_16LE)).run()).isEqualTo(2);
+
+        assertThat(submitted()).isEmpty();
+        assertThat(cli.err()).contains("line 3: ", "line 2: ", "nothing was done");
     }
 
     @Test
     void a_transaction_is_refused_before_any_line_is_sent() throws IOException {
-        Path file = Files.writeString(directory.resolve("txn"), "set a = 2\nif a has version 3");
+        Path file = Files.writeString(directory.resolve("txn"), "set a=2\nif a has version 3");
 
         assertThat(cli.run("submit", "-f", file.toString())).isEqualTo(2);
         assertThat(cli.with("if a is absent\nset a = 2\n").run()).isEqualTo(2);
 
         assertThat(submitted()).isEmpty();
-        assertThat(cli.err()).contains("line 2 is the condition", "line 1 is the condition", "submit --txn FILE");
+        assertThat(cli.err())
+                .contains("line 2: 'if' is not a command", "line 1: 'if' is not a command", "submit --txn FILE");
     }
 
     @Test
@@ -130,12 +138,13 @@ class InputTest {
     }
 
     @Test
-    void a_transaction_that_arrives_late_is_refused_at_its_write() {
-        String text = "#".repeat(4 << 20) + "\nif a = 1\nset a = 2\n";
+    void a_line_that_arrives_late_is_refused_in_its_turn() {
+        String text = "SET b=1\n" + "#".repeat(4 << 20) + "\nif a = 1\nSET a=2\n";
 
         assertThat(cli.with(text).run()).isEqualTo(2);
 
-        assertThat(submitted()).containsExactly("if a = 1");
+        assertThat(submitted()).containsExactly("SET b=1");
+        assertThat(cli.err()).contains("the lines before it are done");
     }
 
     @Test

@@ -17,14 +17,14 @@ class SplitArgumentTest {
         "INCR|room|5,false",
         "SET|a=b c,false"
     })
-    void only_an_argument_that_the_store_splits_gets_a_note(String arguments, boolean isNoted) {
+    void only_an_argument_that_the_store_splits_is_refused(String arguments, boolean isRefused) {
         try (FakeNode node = new FakeNode().on("/submit", FakeNode.ok("1", 1, 1))) {
             CliRunner cli = new CliRunner(node.url());
 
-            assertThat(cli.run(arguments.split("\\|", -1))).isZero();
+            assertThat(cli.run(arguments.split("\\|", -1))).isEqualTo(isRefused ? 2 : 0);
 
-            assertThat(cli.out()).isEqualTo("1\n");
-            assertThat(cli.err().contains("as separate words")).isEqualTo(isNoted);
+            assertThat(cli.out()).isEqualTo(isRefused ? "" : "1\n");
+            assertThat(cli.err().contains("as separate words")).isEqualTo(isRefused);
         }
     }
 }

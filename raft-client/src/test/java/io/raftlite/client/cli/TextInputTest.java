@@ -73,10 +73,9 @@ class TextInputTest {
     }
 
     @Test
-    void whole_text_keeps_its_line_ends_but_for_the_last_one() throws IOException {
-        assertThat(input("\uFEFFa\r\n\r\nb \r\n".getBytes(UTF_8)).all()).isEqualTo("a\r\n\r\nb ");
-        assertThat(input("a\n\n".getBytes(UTF_8)).all()).isEqualTo("a\n");
-        assertThat(input("\n".getBytes(UTF_8)).all()).isEmpty();
+    void whole_text_keeps_its_line_ends() throws IOException {
+        assertThat(input("\uFEFFa\r\n\r\nb \r\n".getBytes(UTF_8)).all()).isEqualTo("a\r\n\r\nb \r\n");
+        assertThat(input("\n".getBytes(UTF_8)).all()).isEqualTo("\n");
         assertThat(input(new byte[0]).all()).isEmpty();
     }
 
