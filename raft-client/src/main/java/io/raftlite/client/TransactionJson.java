@@ -50,6 +50,7 @@ final class TransactionJson {
             case GET, GET_BYTES -> "get";
             case APPEND -> "append";
             case DELETE_PREFIX -> "deletePrefix";
+            case CHANGE -> throw new IllegalArgumentException("in JSON, a compare-and-set has its own route");
         };
         JsonObject json = Json.of(verb, step.key());
         if (step.key().isEmpty()) {

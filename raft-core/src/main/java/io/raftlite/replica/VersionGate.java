@@ -60,7 +60,7 @@ final class VersionGate {
     private final List<Request> requests = new ArrayList<>(0);
 
     private @Nullable VersionPoll members;
-    private boolean isNewGroup;
+    private volatile boolean isNewGroup;
     private boolean isTyped;
     private long polls;
 
@@ -118,6 +118,11 @@ final class VersionGate {
         return applied.inForce() < declared.latest();
     }
 
+    /** See {@link Replica#awaitsUpgrade}. */
+    boolean awaitsUpgrade() {
+        return isBehind() && (!isNewGroup || applied.hasCommands());
+    }
+
     boolean isInForce(int version) {
         return version <= applied.inForce();
     }
@@ -148,13 +153,16 @@ final class VersionGate {
         if ((isInForce(needed) && !isBeginning()) || !raft.status().isLeader()) {
             return false;
         }
-        return isBeginning()
-                || !raft.leadsIn(term)
-                || needed <= appended
-                || !requests.isEmpty()
-                || (members != null
-                        && needed <= declared.latest()
-                        && recentRefusal(needed).isEmpty());
+        return isBeginning() || !raft.leadsIn(term) || needed <= appended || !requests.isEmpty() || mayRiseFor(needed);
+    }
+
+    private boolean mayRiseFor(int neededByCommand) {
+        return neededByCommand <= limitForCommands()
+                && recentRefusal(neededByCommand).isEmpty();
+    }
+
+    private int limitForCommands() {
+        return members == null ? 0 : Math.min(declared.latest(), members.limitForCommands());
     }
 
     /** Returns why a command that does not {@linkplain #holds wait} is refused; empty if it passes. */
@@ -169,7 +177,7 @@ final class VersionGate {
             return Optional.of(unknown(needed));
         }
         return Optional.of(
-                refusal != null
+                refusal != null && needed <= limitForCommands()
                         ? refusal.cause
                         : conflict("the command needs version " + needed + ", and the group has " + applied.inForce()
                                 + "; call raiseVersion once every member knows it"));
@@ -217,11 +225,7 @@ final class VersionGate {
             poll = null;
             return;
         }
-        int ofCommand = members != null
-                        && needed <= declared.latest()
-                        && recentRefusal(needed).isEmpty()
-                ? needed
-                : 0;
+        int ofCommand = mayRiseFor(needed) ? needed : 0;
         Poll open = poll;
         if (open != null && (responses != null || clock.nanoTime() >= open.sinceNanos + pollNanos())) {
             poll = null;
@@ -325,10 +329,10 @@ final class VersionGate {
         if (isBeginning()) {
             // A founder that stays away has no data yet, and must not leave the group with its oldest rules.
             nextPollNanos = now + config.heartbeat().toNanos();
-            boolean isDecided = known.isComplete()
-                    || isInForce(known.common())
-                    || (now - sinceNanos >= pollNanos() && hasMajority(known));
-            hasBegun = isDecided && append(known.common());
+            int first = Math.min(known.common(), Objects.requireNonNull(members).limitForNewGroup());
+            boolean isDecided =
+                    known.isComplete() || isInForce(first) || (now - sinceNanos >= pollNanos() && hasMajority(known));
+            hasBegun = isDecided && append(first);
             return;
         }
         Optional<RaftException> ofWaiting = objection(known, ofCommand);

@@ -7,6 +7,7 @@ import io.raftlite.node.storage.OfflineData;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /**
  * Makes a backup from the data directory of a stopped member, also of an earlier state: for example, of that before a mistaken or faulty
@@ -20,8 +21,8 @@ public final class OfflineBackup {
     private OfflineBackup() {}
 
     /**
-     * Writes a backup with all entries that the member knows to be committed, and returns the last index in it. The last few
-     * entries of its log are usually not among them.
+     * Writes a backup with all entries of the member's log, and returns the last index in it. The member may not know whether the last
+     * ones were committed; they are included, because they may have been acknowledged.
      *
      * @param machine a new one, which has that state afterwards
      * @throws IOException as {@link #writeBefore} does
@@ -29,8 +30,8 @@ public final class OfflineBackup {
     public static long write(Path directory, StateMachine machine, Path file) throws IOException {
         try (OfflineData data = OfflineData.open(directory)) {
             LogReplay replay = new LogReplay(directory, data);
-            replay.write(requireNonNull(machine, "machine"), replay.committedIndex() + 1, file);
-            return replay.committedIndex();
+            replay.write(requireNonNull(machine, "machine"), OptionalLong.empty(), file, _ -> {});
+            return replay.lastIndex();
         }
     }
 

@@ -22,6 +22,7 @@ import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -79,10 +80,12 @@ class MixedStoreTest {
         }
 
         Object replace(long index, long maxBytes, byte[] backup) throws ReflectiveOperationException {
-            Supplier<InputStream> content =
-                    () -> StoreReplacement.content(false, maxBytes, new ByteArrayInputStream(backup));
+            Supplier<InputStream> content = () ->
+                    StoreReplacement.content(false, maxBytes, OptionalLong.empty(), new ByteArrayInputStream(backup));
             Class<?> type = machine.getClass().getClassLoader().loadClass(StoreReplacement.class.getName());
-            return call(type, null, "apply", content, index, machine, (LongConsumer) bytes -> {});
+            // Release 1.10 takes the index alone.
+            Object entry = type == StoreReplacement.class ? new ApplyContext(index, 0, 4) : (Object) index;
+            return call(type, null, "apply", content, entry, machine, (LongConsumer) bytes -> {});
         }
     }
 

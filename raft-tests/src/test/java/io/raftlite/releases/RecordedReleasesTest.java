@@ -116,7 +116,7 @@ class RecordedReleasesTest {
 
     @ParameterizedTest
     @MethodSource("copiesOfTheStore")
-    void an_export_has_all_keys_and_a_backup_those_without_a_ttl(Recording recording) throws Exception {
+    void exports_and_backups_have_all_keys(Recording recording) throws Exception {
         String file = recording.copyTo(directory).toString();
         try (RaftNode node = RaftNode.start(config(recording).inMemory().build())) {
             node.ready().get(1, MINUTES);
@@ -125,11 +125,7 @@ class RecordedReleasesTest {
 
             assertThat(keys(""))
                     .usingRecursiveFieldByFieldElementComparatorIgnoringFields("version")
-                    .hasSameElementsAs(new Recording(recording.release(), "plain")
-                            .keys().stream()
-                                    .filter(key -> !file.endsWith(".raft")
-                                            || !key.name().equals("leased"))
-                                    .toList());
+                    .hasSameElementsAs(new Recording(recording.release(), "plain").keys());
         }
     }
 

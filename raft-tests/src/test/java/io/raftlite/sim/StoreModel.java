@@ -220,6 +220,11 @@ final class StoreModel {
                 put(name, written);
                 yield item(name, index);
             }
+            case CHANGE -> {
+                Key old = keys.get(name);
+                put(name, old == null ? written : new Key(step.value(), index, old.lease, old.endMillis));
+                yield item(name, index);
+            }
             case APPEND -> {
                 String appended = name + String.format(Locale.ROOT, "%020d", index);
                 List<String> ahead = appendedBefore(name, appended);

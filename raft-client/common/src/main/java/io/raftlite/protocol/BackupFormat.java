@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   group=ID               the id of a run-time group
  *   catalog=LOG@INDEX      the log of the node's catalog, and how far the node had applied it
  *   recoveries=N, incarnations=N,N   connect a log with its past
- *   keys=BASE64URL         16 bytes for each recent idempotency key, for a log that begins with this backup
- *   version=N              the version of the state, once its group has risen; a store omits it while its data fits version 3
+ *   keys=BASE64URL         16 bytes for each recent idempotency key, for another log that gets this backup
+ *   version=N              the version of the state, once its group has risen; a store names the lowest that its data needs
  *   empty=true             the log has had no command
  * </pre>
  *

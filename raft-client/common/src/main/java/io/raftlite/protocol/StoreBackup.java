@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys in the backup of a store, without a node. The content of such a backup is a snapshot of the store. All numbers are
@@ -87,49 +88,56 @@ public final class StoreBackup {
     public static void read(Path file, Sink sink) throws IOException {
         long logTimeMillis = BackupFormat.header(file).logTimeMillis();
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(BackupFormat.content(file)))) {
-            readKeys(in, sink);
+            for (long left = readHeader(in).keys; left > 0; left--) {
+                sink.take(readItem(in));
+            }
+            ExpiringKeys expiring = new ExpiringKeys(in, logTimeMillis);
+            for (ExportWriter.Item item = expiring.next(); item != null; item = expiring.next()) {
+                sink.take(item);
+            }
+        }
+    }
+
+    /** Returns whether a restore brings a key back. That of a lease stays out, because its client has lost the lease. */
+    public static boolean isRestored(ExportWriter.Item key) {
+        return !key.isLeased() && key.ttlMillis().orElse(1) > 0;
+    }
+
+    /** Reads the keys with a TTL or a lease, in their order. */
+    public static final class ExpiringKeys {
+        private final DataInputStream in;
+        private @Nullable Leases leases;
+        private long left;
+
+        /** @param in stands after the keys that do not expire */
+        public ExpiringKeys(DataInputStream in, long logTimeMillis) throws IOException {
+            this.in = in;
             in.readLong();
-            readKeys(in, unfinished -> {});
-            if (in.read() < 0) {
-                return;
+            skipKeys(in);
+            if (in.read() >= 0) {
+                leases = new Leases(in, logTimeMillis);
+                left = in.readLong();
             }
-            Leases leases = new Leases(in, logTimeMillis);
-            for (long left = in.readLong(); left > 0; left--) {
-                ExportWriter.Item item = readItem(in);
-                long lease = in.readLong();
-                sink.take(new ExportWriter.Item(
-                        item.key(), item.value(), OptionalLong.of(leases.leftMillis(lease)), lease > 0));
+        }
+
+        /** Returns the next key, with the time that was left at the backup; null after the last one. */
+        public ExportWriter.@Nullable Item next() throws IOException {
+            if (leases == null || left == 0) {
+                return null;
             }
+            left--;
+            ExportWriter.Item item = readItem(in);
+            long lease = in.readLong();
+            return new ExportWriter.Item(
+                    item.key(), item.value(), OptionalLong.of(leases.leftMillis(lease)), lease > 0);
         }
     }
 
-    /**
-     * Returns the number of keys with a TTL or a lease, which a restore leaves out. The stream stays open.
-     *
-     * @throws IOException if it is not the backup of a store
-     */
-    public static long countExpiring(InputStream backup) throws IOException {
-        DataInputStream in = new DataInputStream(new BufferedInputStream(BackupFormat.content(backup)));
-        skipKeys(in);
-        in.readLong();
-        skipKeys(in);
-        if (in.read() < 0) {
-            return 0;
-        }
-        in.skipNBytes(in.readInt() * 3L * Long.BYTES);
-        return in.readLong();
-    }
-
-    private static void skipKeys(DataInputStream in) throws IOException {
+    /** Skips a list of keys. */
+    public static void skipKeys(DataInputStream in) throws IOException {
         for (long left = readHeader(in).keys; left > 0; left--) {
             in.skipNBytes(readLength(in));
             in.skipNBytes(readLength(in) + (long) Long.BYTES);
-        }
-    }
-
-    private static void readKeys(DataInputStream in, Sink sink) throws IOException {
-        for (long left = readHeader(in).keys; left > 0; left--) {
-            sink.take(readItem(in));
         }
     }
 

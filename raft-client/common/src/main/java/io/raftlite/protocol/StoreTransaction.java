@@ -20,7 +20,7 @@ import okio.ByteString;
  *
  * <pre>
  *   u16  number of conditions; for each: text key, u8 test, then text value, or u16 n and n versions of 64 bits
- *   u16  number of steps; for each: u8 action, text key; to set or append also text value, u64 lease, u64 time to live
+ *   u16  number of steps; for each: u8 action, text key; for an action with a value also text value, u64 lease, u64 time to live
  * </pre>
  *
  * <p>These fields follow {@link BinaryFields#MAGIC} and the kind, in the log and in a client's batch. The kind is that of the {@linkplain #versionNeeded version that it needs}.
@@ -28,6 +28,7 @@ import okio.ByteString;
 public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     public static final byte KIND = 16;
     public static final byte EXTENDED_KIND = 22;
+    public static final byte CHANGING_KIND = 23;
 
     /** The version of a store that has never risen. */
     public static final int BASE_VERSION = 3;
@@ -35,8 +36,11 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     /** The first version with binary values, and with any text as a key. */
     public static final int EXTENDED_VERSION = 4;
 
+    /** The first version with {@link Action#CHANGE}, and with restores of keys that have a TTL. */
+    public static final int TTL_KEEPING_VERSION = 5;
+
     /** The kind for each version, from {@link #BASE_VERSION} on. */
-    private static final List<Byte> KINDS = List.of(KIND, EXTENDED_KIND);
+    private static final List<Byte> KINDS = List.of(KIND, EXTENDED_KIND, CHANGING_KIND);
 
     /** The shortest TTL: enough for a client to renew a lease during a change of leader. */
     public static final long MIN_TTL_MILLIS = 1_000;
@@ -138,7 +142,9 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         /** Reads any value. */
         GET_BYTES('b', EXTENDED_VERSION),
         /** Removes all keys that begin with the given one, which may be empty. */
-        DELETE_PREFIX('p', EXTENDED_VERSION);
+        DELETE_PREFIX('p', EXTENDED_VERSION),
+        /** Sets the value of a key, which keeps its TTL or lease. */
+        CHANGE('c', TTL_KEEPING_VERSION);
 
         private final char code;
         private final int firstVersion;
@@ -150,6 +156,10 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
 
         public boolean isRead() {
             return this == GET || this == GET_BYTES;
+        }
+
+        public boolean hasValue() {
+            return this == SET || this == APPEND || this == CHANGE;
         }
     }
 
@@ -183,7 +193,15 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         }
 
         public boolean hasValue() {
-            return action == Action.SET || action == Action.APPEND;
+            return action.hasValue();
+        }
+
+        private boolean writes(String other) {
+            return switch (action) {
+                case SET, CHANGE, DELETE -> other.equals(key);
+                case DELETE_PREFIX -> other.startsWith(key);
+                case GET, GET_BYTES, APPEND -> false;
+            };
         }
 
         public int versionNeeded() {
@@ -354,7 +372,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     private static Step readStep(ByteBuffer in) {
         Action action = readAction(in);
         String key = BinaryFields.readText(in);
-        return action == Action.SET || action == Action.APPEND
+        return action.hasValue()
                 ? new Step(action, key, BinaryFields.readContent(in), in.getLong(), in.getLong())
                 : Step.of(action, key);
     }
@@ -405,6 +423,23 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
             }
             if (step.ttlMillis != 0) {
                 requireTimeToLive(step.ttlMillis);
+            }
+        }
+    }
+
+    /**
+     * Refuses a read after a write of its key, because it would return the old value. The log of an older release may have one, so
+     * {@link #decode} accepts it.
+     *
+     * @throws IllegalArgumentException with the reason
+     */
+    public void requireReadsBeforeWrites() {
+        for (int i = 0; i < steps.size(); i++) {
+            String key = steps.get(i).key;
+            if (steps.get(i).action.isRead() && steps.subList(0, i).stream().anyMatch(step -> step.writes(key))) {
+                throw new IllegalArgumentException(
+                        "the get of '" + key + "' follows a write of that key, but would return the"
+                                + " old value; put it before the write, or read the key afterwards");
             }
         }
     }

@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import okio.BufferedSink;
-import okio.BufferedSource;
 import okio.HashingSink;
 import okio.Okio;
 
@@ -20,7 +20,7 @@ import okio.Okio;
  * The metadata of a file of the {@link BackupFormat}.
  *
  * @param cluster the name of the cluster; that of a group ends with a slash and the group
- * @param keys the number of keys, if it is the backup of a store
+ * @param keys if it is the backup of a store, the number of keys that do not expire; without any, that of keys with a TTL
  */
 public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
     /**
@@ -48,21 +48,25 @@ public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> key
         }
     }
 
-    /** Returns the SHA-256 of the keys and values in the backup of a store, without their versions, which a restore changes. */
+    /** Returns the SHA-256 of the keys and values that a restore brings, without their versions and TTLs, which it changes. */
     static String hashOfKeys(Path file) throws IOException {
         HashingSink hash = HashingSink.sha256(Okio.blackhole());
-        try (BufferedSource content = Okio.buffer(Okio.source(BackupFormat.content(file)));
-                BufferedSink out = Okio.buffer(hash)) {
-            var _ = StoreBackup.readMagic(content.inputStream());
-            for (long keys = content.readLong(); keys > 0; keys--) {
-                for (int keyOrValue = 0; keyOrValue < 2; keyOrValue++) {
-                    int length = content.readInt();
-                    out.writeInt(length).write(content, length);
+        try (BufferedSink out = Okio.buffer(hash)) {
+            StoreBackup.read(file, item -> {
+                if (StoreBackup.isRestored(item)) {
+                    out.writeInt(item.key().length()).writeUtf8(item.key());
+                    out.writeInt(item.value().bytes().length).write(item.value().bytes());
                 }
-                content.skip(Long.BYTES);
-            }
+            });
         }
         return hash.hash().hex();
+    }
+
+    /** Returns the number of keys that a restore brings; it reads the whole backup of a store. */
+    static long countKeys(Path file) throws IOException {
+        LongAdder count = new LongAdder();
+        StoreBackup.read(file, item -> count.add(StoreBackup.isRestored(item) ? 1 : 0));
+        return count.sum();
     }
 
     /**
@@ -84,7 +88,12 @@ public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> key
     private static Optional<Long> keys(Path file) throws IOException {
         try (DataInputStream content = new DataInputStream(BackupFormat.content(file))) {
             boolean isStore = StoreBackup.readMagic(content);
-            return isStore && content.available() > 0 ? Optional.of(content.readLong()) : Optional.empty();
+            if (!isStore || content.available() == 0) {
+                return Optional.empty();
+            }
+            // A store whose keys all have a TTL must not pass for empty.
+            long permanent = content.readLong();
+            return Optional.of(permanent > 0 ? permanent : countKeys(file));
         }
     }
 

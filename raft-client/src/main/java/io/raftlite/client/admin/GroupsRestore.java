@@ -171,7 +171,9 @@ public final class GroupsRestore {
                         // The leader may be changing. The group has begun above its backup in any case.
                         .orElseGet(() ->
                                 BackupHeader.resumeIndexOf(item.origin().index().orElse(0L)));
-                OptionalLong keys = item.header().keys().map(OptionalLong::of).orElse(OptionalLong.empty());
+                OptionalLong keys = item.header().keys().isPresent()
+                        ? OptionalLong.of(BackupFile.countKeys(item.file()))
+                        : OptionalLong.empty();
                 return new Outcome(Optional.of(new Restored(index, keys)), names(nodes));
             }
             try {

@@ -97,7 +97,6 @@ final class BackupCommand extends Subcommand {
             return toDevice(target);
         }
         save(admin -> TargetFile.write(target, force, admin::backup), context().out());
-        ExpiringKeys.note(target).ifPresent(context()::note);
         return ExitCode.DONE;
     }
 
@@ -115,7 +114,6 @@ final class BackupCommand extends Subcommand {
         int exitCode = AllGroups.run(context(), backup.groups(), AllGroups.CONCURRENCY, (group, one) -> {
             BackupClient.Backup saved = backup.save(group);
             print(one, backup.file(group), new ClusterAdmin.Backup(saved.bytes(), saved.sha256()));
-            ExpiringKeys.note(backup.file(group)).ifPresent(one::note);
             return ExitCode.DONE;
         });
         backup.end();
@@ -153,8 +151,6 @@ final class BackupCommand extends Subcommand {
                         json(group, ExitCode.DONE, json(item.file().toString(), Optional.of(item.header()), "")),
                         (group.isEmpty() ? "" : group + ": ") + context.oneLine(item.describe(now))
                                 + ": a good backup");
-                ExpiringKeys.note(item.file())
-                        .ifPresent(note -> context.note((group.isEmpty() ? "" : group + ": ") + note));
             }
         });
         plan.notes().forEach(context::note);
@@ -241,10 +237,6 @@ final class BackupCommand extends Subcommand {
                     : problem;
             out.print(file + ": " + Invisible.inLine(verdict) + "\n");
         }
-        if (backup.isPresent()) {
-            out.flush();
-            ExpiringKeys.note(file).ifPresent(root().terminal().err()::println);
-        }
         return problem.isEmpty() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
     }
 
@@ -264,11 +256,8 @@ final class BackupCommand extends Subcommand {
     }
 
     private int toStream(OutputStream target, PrintWriter report) throws IOException {
-        try (ExpiringKeys.Counter counter = new ExpiringKeys.Counter(target)) {
-            save(admin -> admin.backup(counter), report);
-            counter.end().ifPresent(context()::note);
-            return ExitCode.DONE;
-        }
+        save(admin -> admin.backup(target), report);
+        return ExitCode.DONE;
     }
 
     private interface BackupWriter {

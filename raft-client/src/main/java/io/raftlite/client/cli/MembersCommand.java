@@ -9,6 +9,7 @@ import io.raftlite.client.doctor.GroupVersions;
 import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.OverviewResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -279,22 +280,22 @@ final class MembersCommand extends Subcommand {
                 + (to == null ? "the latest version" : "version " + to)
                 + "? This ends the way back to older releases.");
         OptionalInt wanted = to == null ? OptionalInt.empty() : OptionalInt.of(to);
-        return AllGroups.run(
-                context(),
-                group -> !group.isCatalog(),
-                AllGroups.CONCURRENCY,
-                (group, one) -> raise(one, wanted, !group.isEmpty()));
+        return AllGroups.run(context(), _ -> true, AllGroups.CONCURRENCY, (group, one) -> raise(one, wanted, group));
     }
 
-    private static int raise(CommandContext context, OptionalInt wanted, boolean isOneOfAll) {
+    private static int raise(CommandContext context, OptionalInt wanted, String group) {
         record Raised(long before, long inForce) {}
         VersionChanges changes = new VersionChanges(context.admin().requests());
         GroupVersions versions = changes.read();
-        if (versions.latest() == 0 && (isOneOfAll || wanted.isEmpty())) {
+        if (versions.latest() == 0 && (!group.isEmpty() || wanted.isEmpty())) {
             context.print(new Raised(1, 1), List.of("no member that responds declares versions; nothing was done"));
             return ExitCode.DONE;
         }
-        Raised raised = new Raised(Math.max(1, versions.inForce()), changes.raise(versions, wanted));
+        // The catalog has the version of new stores, and --to may mean a higher one of another machine.
+        boolean isBeyondCatalog = group.equals(OverviewResponse.CATALOG) && wanted.orElse(0) > versions.latest();
+        Raised raised = new Raised(
+                Math.max(1, versions.inForce()),
+                changes.raise(versions, isBeyondCatalog ? OptionalInt.empty() : wanted));
         context.print(
                 raised,
                 List.of(

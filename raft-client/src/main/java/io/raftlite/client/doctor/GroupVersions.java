@@ -17,8 +17,7 @@ import java.util.stream.Stream;
  */
 public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
     private static final String STORE_LIMITS =
-            "; until it rises, the store refuses binary values, keys with white space or =,"
-                    + " and deletes by prefix whenever a member is down";
+            "; until it rises, the store refuses to restore keys with a TTL, and some compare-and-sets of expiring keys";
 
     static GroupVersions of(GroupNodes nodes, List<StatusReport> all) {
         List<NodeState> members =
@@ -121,7 +120,7 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
             findings.add(Findings.of(
                     false,
                     inForce + ", while every member knows version " + latest() + (isStore() ? STORE_LIMITS : ""),
-                    isStore() ? Advice.of("raise it: ", upgrade) : Advice.of("once you trust this release, ", raise)));
+                    Advice.of("once you trust this release, ", raise)));
         }
         return List.copyOf(findings);
     }

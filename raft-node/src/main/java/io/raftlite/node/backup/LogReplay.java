@@ -28,6 +28,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -36,7 +37,7 @@ import java.util.function.Consumer;
  * <pre>
  *   the log     snapshot │ 16  17  18  19  20 │ 21  22
  *                        └─ known committed ──┘ a later leader may replace these
- *   a backup can be made before any index from 16 to 21
+ *   a backup can be made before any index from 16 to 21, or of the whole log
  * </pre>
  *
  * <p>The file has no date, so that a check of the age of backups never takes it for a recent one. Its restore into another log then also
@@ -92,7 +93,7 @@ public final class LogReplay {
      * @throws IOException saying what to do, if that state cannot be had, or the file exists
      */
     public void write(StateMachine machine, long before, Path file) throws IOException {
-        write(machine, before, file, hasVersion -> {});
+        write(machine, OptionalLong.of(before), file, hasVersion -> {});
     }
 
     /** Judges the machine after the replay, and throws to keep the file from being written. */
@@ -101,13 +102,20 @@ public final class LogReplay {
         void require(boolean hasVersion) throws IOException;
     }
 
-    /** Like {@link #write(StateMachine, long, Path)}, with a check before the file is written. */
-    public void write(StateMachine machine, long before, Path file, ResultCheck check) throws IOException {
+    /**
+     * Like {@link #write(StateMachine, long, Path)}, with a check before the file is written.
+     *
+     * @param limit the first entry to leave out; empty for the whole log. The stored commit index lags, so its tail may be acknowledged
+     */
+    public void write(StateMachine machine, OptionalLong limit, Path file, ResultCheck check) throws IOException {
         if (machine instanceof DurableStateMachine) {
             throw new IOException(HAS_DATABASE);
         }
         requireStateInMemory();
-        requireInRange(before);
+        if (limit.isPresent()) {
+            requireInRange(limit.getAsLong());
+        }
+        long before = limit.orElse(lastIndex() + 1);
         Path spool = Objects.requireNonNull(file.toAbsolutePath().getParent());
         // The replay may take minutes, so these come first.
         if (Files.exists(file)) {
@@ -224,11 +232,13 @@ public final class LogReplay {
     /** Returns the fields that {@link NodeBackups} would have written at that index, without the date, the idempotency keys and what only the catalog knows. */
     private String origin(StateMachine machine, RestorableMachine replayed, long index) {
         Configuration members = data.configuration().orElseThrow();
-        boolean namesVersion = hasRisen && !(machine instanceof SelfRestoringMachine own && own.fitsExistingVersion());
+        int version = machine instanceof SelfRestoringMachine own ? own.versionOfData() : replayed.stateVersion();
         String cluster = data.birth().cluster()
                 + Backup.history(members)
                 + (hasCommand ? "" : " empty=true")
-                + (namesVersion ? " version=" + replayed.stateVersion() : "");
-        return Backup.undatedOrigin(cluster, members.logId(), timeMillis, index);
+                + (hasRisen && version != VersionEntry.NONE ? " version=" + version : "");
+        // A later leader may have replaced the unconfirmed entries, so a restore must take them for those of another
+        // log.
+        return Backup.undatedOrigin(cluster, index > committedIndex() ? 0 : members.logId(), timeMillis, index);
     }
 }

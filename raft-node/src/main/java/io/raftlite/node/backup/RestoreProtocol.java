@@ -2,6 +2,7 @@ package io.raftlite.node.backup;
 
 import io.raftlite.version.VersionEntry;
 import java.nio.ByteBuffer;
+import okio.ByteString;
 
 /**
  * The commands that restore a backup into any state machine: one begins the restore, many carry the content in chunks, and
@@ -15,7 +16,8 @@ import java.nio.ByteBuffer;
  *   drop      u64 the index of the last command of an abandoned restore
  * </pre>
  *
- * <p>A chunk whose id is negated announces the last index in a backup of the same log, in place of the offset.
+ * <p>A chunk whose id is negated announces the last index in a backup of the same log, in place of the offset. A chunk
+ * with the id 0 brings the idempotency keys of a backup from another log. Neither changes the state, so every release accepts them.
  *
  * <p>A sender that has {@linkplain BackupTrial tried} the backup announces its exact size. A member that cannot read such a backup
  * halts, because other members can. Earlier releases try nothing, and announce the size of the file, which is larger.
@@ -118,6 +120,21 @@ public final class RestoreProtocol {
     /** Returns the command that announces the last index in the backup of a restore. */
     static ByteBuffer backupIndex(long restore, long index) {
         return chunk(-restore, index, new byte[1], false);
+    }
+
+    /** Returns the command that brings the hashes of idempotency keys. */
+    static ByteBuffer keyHashes(ByteBuffer hashes) {
+        return chunk(PendingRestore.NONE, 0, ByteString.of(hashes.duplicate()).toByteArray(), false);
+    }
+
+    /** Returns the rest of a command of {@link #keyHashes}, and nothing of any other. It uses up the given buffer. */
+    public static ByteBuffer keyHashesIn(ByteBuffer command) {
+        int start = command.position();
+        boolean hasKeys = isReserved(command)
+                && command.remaining() > HEADER_BYTES + 2 * Long.BYTES
+                && command.get(start + MARK_BYTES) == CHUNK
+                && command.getLong(start + HEADER_BYTES) == PendingRestore.NONE;
+        return command.position(hasKeys ? start + HEADER_BYTES + 2 * Long.BYTES : command.limit());
     }
 
     /** Returns the command that drops a restore, if its last command still has {@code index}. */

@@ -57,8 +57,10 @@ final class RestoreSender {
      *
      * @param begin the first command, with the size and the version of the backup
      * @param backupIndex the last index in the backup, if that is of this log; else 0
+     * @param keyHashes the idempotency keys in the backup
      */
-    long restore(InputStream content, ByteBuffer begin, long backupIndex, List<ByteBuffer> first) throws IOException {
+    long restore(InputStream content, ByteBuffer begin, long backupIndex, ByteBuffer keyHashes, List<ByteBuffer> first)
+            throws IOException {
         long restore = log.prepare(begin).index();
         if (backupIndex > 0) {
             log.prepare(RestoreProtocol.backupIndex(restore, backupIndex));
@@ -78,6 +80,10 @@ final class RestoreSender {
             awaitAllBut(window.size() - 1);
         }
         awaitAllBut(0);
+        if (backupIndex == 0 && keyHashes.hasRemaining()) {
+            // They are remembered for two minutes, and the chunks may take longer.
+            prepareWhenAdmitted(RestoreProtocol.keyHashes(keyHashes));
+        }
         // The last chunk is empty, because it is sent again after each timeout while the machine reads the backup.
         return complete(restore, RestoreProtocol.chunk(restore, position, new byte[0], true));
     }

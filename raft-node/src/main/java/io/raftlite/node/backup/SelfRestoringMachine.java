@@ -40,6 +40,6 @@ public interface SelfRestoringMachine {
     /** Returns the index at which this machine has last applied a restore; 0 if it has not. Called on the thread of {@code apply}. */
     long restoreIndex();
 
-    /** Returns whether the state has nothing of a later version than that of existing data. Called on the thread of {@code apply}. */
-    boolean fitsExistingVersion();
+    /** Returns the lowest version that can hold the state; {@code VersionEntry.NONE} for the existing one. Called on the thread of {@code apply}. */
+    int versionOfData();
 }

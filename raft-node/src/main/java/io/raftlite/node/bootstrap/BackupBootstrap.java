@@ -7,6 +7,7 @@ import io.raftlite.node.NodeException;
 import io.raftlite.node.backup.InitialBackup;
 import io.raftlite.node.config.GroupConfigs;
 import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.Birth;
@@ -16,6 +17,7 @@ import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.node.storage.FileTree;
 import io.raftlite.node.storage.RestoreMark;
+import io.raftlite.protocol.StoreBackup;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -140,8 +142,11 @@ final class BackupBootstrap {
         }
     }
 
-    private static String clusterId(NodeConfig config, InitialBackup backup) {
-        return ClusterId.of(config.clusterId() + "\n" + backup.fingerprint());
+    /** Release 1.10 leaves the keys with a TTL out of the first snapshot, so a founder that runs it must not share this log. */
+    private static String clusterId(NodeConfig config, InitialBackup backup) throws IOException {
+        boolean hasTtlKeys = StoreBackup.isOfStore(backup.file())
+                && StoreReplacement.measure(backup.file()).ttlKeys() > 0;
+        return ClusterId.of(config.clusterId() + "\n" + backup.fingerprint() + (hasTtlKeys ? "\nttl" : ""));
     }
 
     /** Verifies the backup with which a new directory would start, if any, and returns the id of that cluster. */

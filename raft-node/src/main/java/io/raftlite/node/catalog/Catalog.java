@@ -9,7 +9,9 @@ import io.raftlite.node.catalog.CatalogCommand.Register;
 import io.raftlite.node.catalog.CatalogCommand.Report;
 import io.raftlite.node.catalog.CatalogCommand.Shrunk;
 import io.raftlite.node.catalog.GroupEntry.Membership;
+import io.raftlite.node.kv.CommandKind;
 import io.raftlite.placement.Planner;
+import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -300,5 +302,11 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
         boolean hasMoved = group.move().equals(reported.move()) && ReconcilePlanner.isDone(group.move(), members);
         next.groups.put(
                 group.name(), group.with(members.after(group.members()), hasMoved ? Optional.empty() : group.move()));
+    }
+
+    /** The catalog has the version with which new stores begin. Its own commands are the same in all versions. */
+    @Override
+    public Optional<Versions> declaredVersions() {
+        return Optional.of(new Versions(CommandKind.VERSION_OF_LAST_RELEASE, CommandKind.VERSIONS.latest()));
     }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -46,7 +47,7 @@ final class DataBackupCommand {
                 BEFORE,
                 long.class,
                 "INDEX",
-                "the first entry to leave out [the first that is not known to be committed]"));
+                "the first entry to leave out [none: also entries that are not known to be committed]"));
         return spec;
     }
 
@@ -56,7 +57,9 @@ final class DataBackupCommand {
         LogReplay replay = new LogReplay(directory, data);
         replay.requireStateInMemory();
         requireStore(directory, data);
-        long before = command.matchedOptionValue(BEFORE, replay.committedIndex() + 1);
+        OptionalLong before = command.hasMatchedOption(BEFORE)
+                ? OptionalLong.of(command.matchedOptionValue(BEFORE, 0L))
+                : OptionalLong.empty();
         StateMachine store = NewStore.forReplay();
         replay.write(store, before, file, hasVersion -> {
             // A machine on bytes without versions leaves no file that names it. But its commands set no key.
@@ -64,10 +67,11 @@ final class DataBackupCommand {
                 throw new IOException("the replay gives no key, so the store was empty then, or " + OWN_MACHINE);
             }
         });
-        out.println(file + ": a backup of the cluster " + data.birth().clusterName() + " up to index " + (before - 1));
-        if (!command.hasMatchedOption(BEFORE) && replay.lastIndex() >= before) {
-            out.println("note: it lacks the entries from " + before + " to " + replay.lastIndex()
-                    + ", which this member does not know to be committed; they may have been acknowledged");
+        long last = before.orElse(replay.lastIndex() + 1) - 1;
+        out.println(file + ": a backup of the cluster " + data.birth().clusterName() + " up to index " + last);
+        if (last > replay.committedIndex()) {
+            out.println("unconfirmed entries at its end: " + (last - replay.committedIndex())
+                    + "; this member does not know whether they were committed");
         }
     }
 

@@ -7,11 +7,12 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
+import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.calls.Call;
+import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.members.PeerVersions;
 import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
-import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.VersionStatus;
 import io.raftlite.version.VersionPoll;
 import java.util.ArrayList;
@@ -29,13 +30,25 @@ import java.util.stream.IntStream;
  */
 final class VersionChecks implements VersionPoll {
     private final Engine engine;
-    private final StateMachine machine;
+    private final NodeStateMachine machine;
+    private final EngineHost host;
     private final PeerVersions peers;
 
-    VersionChecks(Engine engine, StateMachine machine, PeerVersions peers) {
+    VersionChecks(Engine engine, NodeStateMachine machine, EngineHost host) {
         this.engine = engine;
         this.machine = machine;
-        this.peers = peers;
+        this.host = host;
+        this.peers = host.peerVersions();
+    }
+
+    @Override
+    public int limitForCommands() {
+        return machine.store().isPresent() ? CommandKind.VERSION_OF_LAST_RELEASE : Integer.MAX_VALUE;
+    }
+
+    @Override
+    public int limitForNewGroup() {
+        return host.awaitsUpgrade() ? limitForCommands() : Integer.MAX_VALUE;
     }
 
     @Override

@@ -45,7 +45,7 @@ public final class CommandFormatter {
             return Load.describe(command);
         }
         return switch (CommandKind.of(command)) {
-            case TRANSACTION, EXTENDED_TRANSACTION -> transaction();
+            case TRANSACTION, EXTENDED_TRANSACTION, CHANGING_TRANSACTION -> transaction();
             case OPEN_LEASE -> "LEASE open " + lease(in.getLong()) + ttl(in.getLong());
             case RENEW_LEASES -> renewal();
             case END_LEASE -> "LEASE revoke " + lease(in.getLong());
@@ -83,7 +83,7 @@ public final class CommandFormatter {
     private void appendStep() {
         Action action = StoreTransaction.readAction(in);
         text.append(action).append(' ').append(readKey());
-        if (action == Action.SET || action == Action.APPEND) {
+        if (action.hasValue()) {
             text.append('=').append(readValue());
             long lease = in.getLong();
             text.append(lease == 0 ? "" : " lease=" + lease(lease)).append(ttl(in.getLong()));

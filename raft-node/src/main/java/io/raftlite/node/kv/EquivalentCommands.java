@@ -66,6 +66,27 @@ public final class EquivalentCommands {
         return others.isEmpty() ? of(only) : new StoreTransaction(others, steps).encoded();
     }
 
+    /** Returns the command with every entity tag as a version, also one that the receiving node took for that of another cluster. */
+    static ByteBuffer withAllEntityTags(StoreTransaction transaction) {
+        List<Condition> conditions = transaction.conditions().stream()
+                .map(one -> new Condition(
+                        one.key(),
+                        one.test(),
+                        one.value(),
+                        one.versions().stream().map(Math::abs).toList()))
+                .toList();
+        return new StoreTransaction(conditions, transaction.steps()).encoded();
+    }
+
+    /** Returns the transaction that a compare-and-set is below version 5, so that its retry is recognised after the rise. */
+    static StoreTransaction withoutChanges(StoreTransaction transaction) {
+        List<Step> steps = transaction.steps().stream()
+                .map(step ->
+                        step.action() == Action.CHANGE ? new Step(Action.SET, step.key(), step.value(), 0, 0) : step)
+                .toList();
+        return new StoreTransaction(transaction.conditions(), steps);
+    }
+
     /** No entity tag has the version 0, which a compare-and-set without an expected value requires. */
     private static boolean mayBeEntityTag(Condition condition) {
         return condition.test() == Test.OTHER_VERSION

@@ -37,6 +37,12 @@ final class Keyspace {
         return item == null ? 0 : PackedItem.version(item);
     }
 
+    /** Returns the lease of a key, which is negative for its own TTL; 0 if it has none. */
+    long lease(String key) {
+        byte[] item = item(key);
+        return item == null ? 0 : PackedItem.lease(item);
+    }
+
     boolean isBinary(String key) {
         byte[] item = item(key);
         return item != null && PackedItem.isBinary(item);
@@ -232,8 +238,8 @@ final class Keyspace {
      * Like {@link #replaceBesideLeases}, but frees the old keys before it loads the new ones. So it reads the backup
      * twice: {@code compared} to report the changes, and {@code read} to build the tree.
      */
-    void replaceInPlace(StoreFormat.Reader compared, StoreFormat.Reader read, long index) throws IOException {
-        report(compared::next, index, true);
+    void replaceInPlace(Walk<IOException> compared, StoreFormat.Reader read, long index) throws IOException {
+        report(compared, index, true);
         keepLeased(new ItemTree());
         keepLeased(read.readAll());
         restoreIndex = index;
@@ -259,7 +265,7 @@ final class Keyspace {
     }
 
     /** A sorted iterator over items that may throw. */
-    private interface Walk<E extends Exception> {
+    interface Walk<E extends Exception> {
         /** Returns null after the last item. */
         byte @Nullable [] next() throws E;
     }
@@ -318,6 +324,21 @@ final class Keyspace {
     void restore(String key, Value value) {
         leases.attach(value.lease(), key);
         items.put(PackedItem.of(key, value));
+    }
+
+    /**
+     * Adds the keys of a backup that have a TTL, without reporting a change. Their leases get the free ids nearest to 0. A later command
+     * takes none of those, because each entry of the log has more ids than it can set keys.
+     */
+    void restore(TtlKeys keys, long version, long nowMillis) throws IOException {
+        long lease = 0;
+        for (TtlKeys.Key key = keys.next(); key != null; key = keys.next()) {
+            do {
+                lease--;
+            } while (leases.has(lease));
+            leases.open(lease, key.leftMillis(), nowMillis);
+            restore(key.name(), new Value(key.value(), version, lease));
+        }
     }
 
     /** See {@link ItemTree#isExtended}. */

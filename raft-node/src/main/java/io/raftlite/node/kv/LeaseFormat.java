@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes and reads the leases and their keys at the end of a snapshot, which a restore leaves out; {@link StoreBackup} has the format. */
+/** Writes and reads the leases and their keys at the end of a snapshot; {@link StoreBackup} has the format. */
 final class LeaseFormat {
     private LeaseFormat() {}
 

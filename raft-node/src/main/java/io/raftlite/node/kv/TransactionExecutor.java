@@ -108,6 +108,10 @@ final class TransactionExecutor {
                 keys.put(index, step.key(), step.value(), lease(step, keys, index, nowMillis, position));
                 yield new Item(step.key(), index, Optional.empty());
             }
+            case CHANGE -> {
+                keys.change(index, step.key(), step.value(), keys.lease(step.key()));
+                yield new Item(step.key(), index, Optional.empty());
+            }
             case APPEND -> {
                 long lease = lease(step, keys, index, nowMillis, position);
                 String key = StoreTransaction.appendedKey(step.key(), index);

@@ -1,15 +1,16 @@
 package io.raftlite.node.store;
 
-import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;
+import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /**
  * Restores a backup into the store with a {@link StoreReplacement}, and holds the result.
@@ -33,15 +34,20 @@ record StoreRestore(long keys, long index) {
         machine.backups().requireCompatible(file);
         StoreReplacement.Size size = measure(file);
         StoreCapacity capacity = machine.capacity();
-        // The log time stays: a backup has no TTLs, and the keys that have one would expire early.
+        // The log time stays, because the live keys that have a TTL would expire early.
         BackupHeader header = BackupFormat.header(file);
+        if (size.ttlKeys() > 0 && machine.backups().versionInForce() < StoreTransaction.TTL_KEEPING_VERSION) {
+            throw StoreMachine.needsUpgrade(
+                    "this restore", "the backup has keys with a TTL, " + size.ttlKeys() + " in all");
+        }
+        OptionalLong backupMillis = size.ttlKeys() > 0 ? OptionalLong.of(header.logTimeMillis()) : OptionalLong.empty();
         try (InputStream content = BackupFormat.content(file)) {
             long maxBytes = require(size, capacity, capacity.limitBytes());
             long index = machine.backups()
                     .send(
                             header,
-                            StoreReplacement.content(onlyIfEmpty, maxBytes, content),
-                            StoreReplacement.HEADER_BYTES + Files.size(file),
+                            StoreReplacement.content(onlyIfEmpty, maxBytes, backupMillis, content),
+                            StoreReplacement.MAX_HEADER_BYTES + Files.size(file),
                             StoreReplacement.announcement(),
                             report -> require(
                                     size, capacity, report.storeLimitBytes().orElse(capacity.limitBytes())));
@@ -64,22 +70,18 @@ record StoreRestore(long keys, long index) {
             throw refused.getCause();
         }
         return out -> {
-            try (InputStream content = BackupFormat.content(file)) {
-                StoreReplacement.writeSnapshot(content, out);
-            }
+            StoreReplacement.writeSnapshot(file, out);
             out.close();
         };
     }
 
     private static StoreReplacement.Size measure(Path file) throws IOException {
-        try (InputStream content = BackupFormat.content(file)) {
-            StoreReplacement.Size size = StoreReplacement.measure(content);
-            // Without the version, nothing would keep it from a member that cannot read it.
-            if (size.hasBinary() && BackupFormat.header(file).version() < CommandKind.EXTENDED_TRANSACTION.version()) {
-                throw new IOException("the backup is damaged: it has binary values, but not their version");
-            }
-            return size;
+        StoreReplacement.Size size = StoreReplacement.measure(file);
+        // Without the version, nothing would keep it from a member that cannot read it.
+        if (size.hasBinary() && BackupFormat.header(file).version() < StoreTransaction.EXTENDED_VERSION) {
+            throw new IOException("the backup is damaged: it has binary values, but not their version");
         }
+        return size;
     }
 
     /** Checks that a backup fits at a member with this limit, and returns the maximum size of the store there. */

@@ -64,7 +64,12 @@ class RestoreSenderTest {
         };
         byte[] backup = new byte[RestoreProtocol.CHUNK_BYTES];
         return new RestoreSender(leader, restore -> Optional.empty())
-                .restore(new ByteArrayInputStream(backup), RestoreProtocol.begin(backup.length), 0, List.of());
+                .restore(
+                        new ByteArrayInputStream(backup),
+                        RestoreProtocol.begin(backup.length),
+                        0,
+                        ByteBuffer.allocate(0),
+                        List.of());
     }
 
     @Test
@@ -84,7 +89,12 @@ class RestoreSenderTest {
         byte[] backup = new byte[40 * RestoreProtocol.CHUNK_BYTES];
 
         long index = new RestoreSender(node, restore -> Optional.empty())
-                .restore(new ByteArrayInputStream(backup), RestoreProtocol.begin(backup.length), 0, List.of());
+                .restore(
+                        new ByteArrayInputStream(backup),
+                        RestoreProtocol.begin(backup.length),
+                        0,
+                        ByteBuffer.allocate(0),
+                        List.of());
 
         assertThat(index).as("the begin, the chunks, and the end").isEqualTo(42);
         assertThat(node.refused).isBetween(1, 10);

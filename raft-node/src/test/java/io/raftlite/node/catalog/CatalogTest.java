@@ -8,6 +8,7 @@ import io.raftlite.node.catalog.CatalogCommand.Deleted;
 import io.raftlite.node.catalog.CatalogCommand.Move;
 import io.raftlite.node.catalog.CatalogCommand.Shrunk;
 import io.raftlite.node.catalog.GroupEntry.Membership;
+import io.raftlite.replica.ApplyContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,7 +22,8 @@ class CatalogTest {
 
     private String apply(CatalogCommand command) {
         return catalog.results()
-                .decode(catalog.apply(++index, 0, catalog.commands().encode(command)));
+                .decode(catalog.apply(
+                        new ApplyContext(++index, 0, 5), catalog.commands().encode(command)));
     }
 
     private static GroupEntry group(String name, String id, String... nodes) {

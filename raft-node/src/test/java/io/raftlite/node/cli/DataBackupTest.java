@@ -16,6 +16,7 @@ import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupOrigin;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreBackup;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Step;
@@ -31,6 +32,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -307,7 +309,7 @@ class DataBackupTest {
     }
 
     @Test
-    void an_entry_that_is_not_known_to_be_committed_is_left_out() throws Exception {
+    void the_whole_log_has_the_entries_that_are_not_known_to_be_committed() throws Exception {
         Path copy = directory.resolve("copy");
         long last;
         try (RaftNode node = RaftNode.start(config())) {
@@ -320,7 +322,11 @@ class DataBackupTest {
                 .isEqualTo(1);
         assertThat(run("data", "backup", copy, directory.resolve("a"))).isZero();
 
-        assertThat(output).contains("up to index " + (last - 1), "it lacks the entries from " + last + " to " + last);
+        assertThat(output).contains("up to index " + last, "unconfirmed entries at its end: 1");
+        List<String> values = new ArrayList<>();
+        StoreBackup.read(directory.resolve("a"), item -> values.add(item.value().text()));
+        assertThat(values).containsExactly("2");
+        assertThat(BackupFormat.header(directory.resolve("a")).logId()).isZero();
     }
 
     @Test

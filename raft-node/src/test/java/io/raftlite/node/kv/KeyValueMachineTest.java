@@ -103,6 +103,11 @@ class KeyValueMachineTest {
     void the_snapshot_after_each_kind_of_command_can_be_read(CommandKind kind) throws IOException {
         ByteBuffer command = switch (kind) {
             case EXTENDED_TRANSACTION -> EquivalentCommands.of(StoreTransaction.Step.set("a b", "1"));
+            case CHANGING_TRANSACTION ->
+                new StoreTransaction(
+                                List.of(),
+                                List.of(new StoreTransaction.Step(StoreTransaction.Action.CHANGE, "a", "1", 0, 0)))
+                        .encoded();
             case TRANSACTION -> new StoreTransaction(List.of(), List.of()).encoded();
             case OPEN_LEASE -> LeaseCommand.open(7, 60_000);
             case RENEW_LEASES -> LeaseCommand.renew(List.of(7L));
@@ -119,8 +124,14 @@ class KeyValueMachineTest {
         restored.restore(new ByteArrayInputStream(bytes.toByteArray()));
 
         assertThat(restored.level()).isEqualTo(machine.level());
-        assertThat(CommandKind.versionNeededBy(command)).isEqualTo(kind == CommandKind.EXTENDED_TRANSACTION ? 4 : 3);
-        assertThat(CommandKind.VERSIONS).isEqualTo(new Versions(3, 4, true));
+        assertThat(CommandKind.versionNeededBy(command))
+                .isEqualTo(
+                        switch (kind) {
+                            case CHANGING_TRANSACTION -> 5;
+                            case EXTENDED_TRANSACTION -> 4;
+                            default -> 3;
+                        });
+        assertThat(CommandKind.VERSIONS).isEqualTo(new Versions(3, 5, true));
     }
 
     @Test

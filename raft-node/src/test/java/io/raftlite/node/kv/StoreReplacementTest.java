@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.StoreBackup.Header;
+import io.raftlite.replica.ApplyContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,8 +47,9 @@ class StoreReplacementTest {
 
     private void replace(boolean onlyIfEmpty, long maxBytes, byte[] backup) throws IOException {
         StoreReplacement.apply(
-                () -> StoreReplacement.content(onlyIfEmpty, maxBytes, new ByteArrayInputStream(backup)),
-                5,
+                () -> StoreReplacement.content(
+                        onlyIfEmpty, maxBytes, OptionalLong.empty(), new ByteArrayInputStream(backup)),
+                new ApplyContext(5, 0, 4),
                 keys,
                 bytes -> {});
     }
@@ -65,7 +69,7 @@ class StoreReplacementTest {
     @Test
     void a_backup_that_fits_only_without_the_keys_of_leases_is_refused() throws IOException {
         byte[] backup = backup("large", "x".repeat(5000));
-        long alone = StoreReplacement.measure(new ByteArrayInputStream(backup)).bytes();
+        long alone = bytesOf(backup);
 
         assertThatThrownBy(() -> replace(false, alone + 500, backup))
                 .isInstanceOf(StoreReplacement.TooLargeException.class);
@@ -91,8 +95,7 @@ class StoreReplacementTest {
         byte[] backup = backup("wide", "語".repeat(10_000));
         long footprint = keys.footprintOfLeases() + 168 + 4 + 20_000;
 
-        assertThat(StoreReplacement.measure(new ByteArrayInputStream(backup)).bytes())
-                .isGreaterThan(30_000);
+        assertThat(bytesOf(backup)).isGreaterThan(30_000);
         assertThatThrownBy(() -> replace(false, footprint - 1, backup))
                 .isInstanceOf(StoreReplacement.TooLargeException.class);
         replace(false, footprint, backup);
@@ -109,5 +112,16 @@ class StoreReplacementTest {
                                 captured.items().from(PackedItem.probe("lock")).next())
                         .text())
                 .startsWith("x");
+    }
+
+    private static long bytesOf(byte[] backup) throws IOException {
+        AtomicLong bytes = new AtomicLong();
+        StoreReplacement.apply(
+                () -> StoreReplacement.content(
+                        false, Long.MAX_VALUE, OptionalLong.empty(), new ByteArrayInputStream(backup)),
+                new ApplyContext(5, 0, 4),
+                new Keyspace(ChangeListener.NONE),
+                bytes::set);
+        return bytes.get();
     }
 }

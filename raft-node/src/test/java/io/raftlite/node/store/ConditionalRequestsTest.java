@@ -147,18 +147,6 @@ class ConditionalRequestsTest {
         assertThat(second.headers().firstValue(ApiResponse.REPLAYED)).hasValue("true");
     }
 
-    /** Release 1.0 made such changes with commands, whose results have another form. */
-    @Test
-    void change_that_comes_again_after_an_upgrade_gets_its_first_response() throws Exception {
-        String[] key = {ApiRequest.IDEMPOTENCY_KEY, "upgraded-1"};
-        send(leader, "PUT", "upgraded", "v");
-        send(leader, "DELETE", "upgraded", "", key);
-
-        HttpResponse<String> again = send(leader, "DELETE", "upgraded", "", "If-Match", "*", key[0], key[1]);
-
-        assertThat(again.body()).contains("\"result\":\"1\"");
-    }
-
     @Test
     void a_refusal_under_a_key_stays_one() throws Exception {
         String[] headers = {"If-None-Match", "*", ApiRequest.IDEMPOTENCY_KEY, "refused-1"};

@@ -168,7 +168,7 @@ class ExtendedRoutesTest {
         try (OneNode other = OneNode.start(
                 OneNode.onDisk(files.resolve("data")).restore(file).build())) {
             assertThat(other.submit("DEL k").body()).contains("\"result\":\"1\"");
-            assertThat(version(other)).isEqualTo(4);
+            assertThat(version(other)).isEqualTo(5);
         }
     }
 
@@ -223,7 +223,7 @@ class ExtendedRoutesTest {
                         node.submit("GET text/k"),
                         node.submit("CAS text/k a b"),
                         node.submit("INCR text/k"),
-                        post("txn", "{'then':[{'delete':'text/k'},{'get':'text/k'}]}"),
+                        post("txn", "{'then':[{'get':'text/k'},{'delete':'text/k'}]}"),
                         post("txn", "{'then':[{'delete':'text/a b'},{'get':'text/k'}]}"),
                         post("txn", "{'if':[{'key':'text/k','value':''}],'then':[{'delete':'text/k'}]}")))
                 .allSatisfy(response -> {

@@ -1,5 +1,6 @@
 package io.raftlite.node.store;
 
+import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.route.MemoryBudgets;
@@ -29,6 +30,6 @@ final class Machines {
                 history,
                 new StoreBudgets(),
                 MemoryBudgets.ofHeap(),
-                new Versions(3, 4, false));
+                new Versions(3, CommandKind.VERSIONS.latest(), false));
     }
 }

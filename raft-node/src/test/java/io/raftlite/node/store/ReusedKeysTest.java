@@ -53,7 +53,8 @@ class ReusedKeysTest {
     @BeforeAll
     static void start() throws Exception {
         atThree = withLeases(OneNode.atVersion3());
-        atFour = withLeases(OneNode.start());
+        atFour = withLeases(OneNode.atVersion3());
+        rise(atFour);
     }
 
     @AfterAll

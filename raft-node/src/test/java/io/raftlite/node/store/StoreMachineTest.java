@@ -6,6 +6,7 @@ import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.replica.ApplyContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class StoreMachineTest {
@@ -18,7 +19,8 @@ class StoreMachineTest {
 
         assertThatThrownBy(() -> machine.replace(
                         new ApplyContext(1, 0, 3),
-                        () -> StoreReplacement.content(false, 1000, new ByteArrayInputStream(newer))))
+                        () -> StoreReplacement.content(
+                                false, 1000, OptionalLong.empty(), new ByteArrayInputStream(newer))))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("format 3");
     }

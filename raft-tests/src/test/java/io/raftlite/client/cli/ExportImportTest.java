@@ -11,6 +11,7 @@ import io.raftlite.client.KeyImport.Reason;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.Transaction;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
@@ -130,31 +131,8 @@ class ExportImportTest {
     }
 
     @Test
-    void backup_verify_and_restore_count_the_keys_that_only_an_export_has() throws IOException {
-        String backup = Files.createDirectory(directory.resolve("all"))
-                .resolve("a.backup")
-                .toString();
-        client.transaction().set("kept", "1".repeat(200_000)).submit().join();
-        assertThat(run("", "backup", backup).err()).isEmpty();
-        client.transaction().set("a", "1", HOUR).set("b", "2", HOUR).submit().join();
-
-        assertThat(List.of(
-                        run("", "backup", backup, "--force"),
-                        run("", "backup", "-"),
-                        run("", "backup", "--verify", backup),
-                        run("", "backup", "--verify", directory.resolve("all").toString()),
-                        run("", "restore", backup, "--force", "--yes")))
-                .allSatisfy(
-                        output -> assertThat(output.exitCode()).as(output.err()).isZero())
-                .allSatisfy(output -> assertThat(output.err()).contains("leaves out 2 keys", "export --backup"));
-        assertThat(run("", "export", "--backup", backup, "--prefix", "").out()).contains("\"keys\":3");
-    }
-
-    @Test
-    void the_count_of_keys_that_a_restore_leaves_out_names_its_group() throws Exception {
+    void a_group_whose_keys_all_have_a_ttl_is_restored() throws Exception {
         String all = directory.resolve("all").toString();
-        String one = directory.resolve("one").toString();
-        String note = "note: a restore leaves out 1 key";
         try (LocalNodes<RaftGroups> nodes = new LocalNodes<>()) {
             nodes.reserve("A");
             URI node = nodes.addresses().get("A");
@@ -167,15 +145,15 @@ class ExportImportTest {
             run(node, "", "groups", "create", "orders", "--on", "A");
             run(node, "for 1h set a = 1", "submit", "--txn", "-", "--group=orders");
 
-            assertThat(List.of(
-                            run(node, "", "backup", all),
-                            run(node, "", "backup", "--verify", all),
-                            run(node, "", "restore", all, "--force", "--yes")))
-                    .allSatisfy(output -> assertThat(output.err()).containsOnlyOnce("orders: " + note));
-            assertThat(List.of(
-                            run(node, "", "backup", one, "--group=orders"),
-                            run(node, "", "restore", all, "--force", "--yes", "--group=orders")))
-                    .allSatisfy(output -> assertThat(output.err()).containsOnlyOnce(note));
+            run(node, "", "backup", all);
+            run(node, "", "groups", "delete", "orders", "--yes");
+
+            assertThat(run(node, "", "restore", all).out()).contains("1 key restored");
+            assertThat(run(node, "", "get", "a", "--ttl", "--group=orders").out())
+                    .matches("3\\d{3}s\n");
+
+            run(node, "for 1h set a = 2", "submit", "--txn", "-", "--group=orders");
+            assertThat(run(node, "", "restore", all).exitCode()).isEqualTo(ExitCode.REFUSED);
         }
     }
 
@@ -402,23 +380,6 @@ class ExportImportTest {
     }
 
     @Test
-    void without_an_option_the_words_are_text_with_a_note_and_cause_no_refusal_of_typos() {
-        for (String verb : List.of("import", "export")) {
-            Output output = run("", verb, "dump");
-
-            assertThat(output.out()).isEqualTo("OK\n");
-            assertThat(output.err()).contains("replicated as it is", "raft-client " + verb + " --");
-            assertThat(run("", verb).err()).contains("needs an option");
-            assertThat(run("", verb, "--fiel", "x").exitCode()).isEqualTo(ExitCode.USAGE);
-        }
-        for (String near : List.of("report", "expert", "imports", "exp")) {
-            assertThat(run("", near, "1"))
-                    .extracting(Output::exitCode, Output::out)
-                    .containsExactly(0, "OK\n");
-        }
-    }
-
-    @Test
     void an_export_is_ascii_wherever_a_write_cuts_its_characters() throws IOException {
         String text = "ü€😀".repeat(9_000);
         client.set("ü", text).join();
@@ -456,5 +417,40 @@ class ExportImportTest {
 
         assertThat(output.out()).hasLineCount(1);
         assertThat(output.err()).contains("format of Consul", "'a', with 1 byte", "default/shop");
+    }
+
+    @Test
+    void scan_prints_all_keys() {
+        Transaction many = client.transaction();
+        IntStream.range(0, 250).forEach(i -> many.set("k" + i, "1"));
+        many.submit().join();
+
+        assertThat(run("", "scan").out().lines()).hasSize(250);
+    }
+
+    @Test
+    void a_file_is_stored_with_its_last_newline() throws IOException {
+        Path file = Files.writeString(directory.resolve("value"), "one \n\n");
+
+        run("", "set", "k", "--file", file.toString());
+
+        assertThat(client.get("k").join()).contains("one \n\n");
+    }
+
+    @Test
+    void a_value_that_no_variable_holds_ends_the_watch_before_its_command() {
+        client.set("k", "x".repeat(200_000)).join();
+        Path mark = directory.resolve("ran");
+
+        Output output = run("", "scan", "--watch", "--exec", "echo >'" + mark + "'");
+
+        assertThat(output.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(output.err()).contains("RAFT_VALUE holds at most");
+        assertThat(mark).doesNotExist();
+    }
+
+    @Test
+    void a_restore_without_input_says_so() {
+        assertThat(run("", "restore", "-").err()).contains("standard input is empty");
     }
 }

@@ -76,7 +76,8 @@ class BackupsTest {
         public long restore(Path file) throws IOException {
             try (InputStream content = BackupFormat.content(file)) {
                 return new RestoreSender(this, machine::completion)
-                        .restore(content, RestoreProtocol.begin(Files.size(file)), 0, List.of());
+                        .restore(
+                                content, RestoreProtocol.begin(Files.size(file)), 0, ByteBuffer.allocate(0), List.of());
             }
         }
 

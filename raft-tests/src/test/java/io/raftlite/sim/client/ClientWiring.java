@@ -8,6 +8,7 @@ import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.node.store.SimulatedHistory;
 import io.raftlite.protocol.SessionWindow;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.sim.jvm.ClientJdk;
 import io.raftlite.sim.jvm.Redirects;
 import io.raftlite.sim.jvm.SimJvm;
@@ -85,10 +86,12 @@ public final class ClientWiring {
     }
 
     /** Replaces {@link StoreReplacement#apply}, so that the ledger can tell a restore from writes. */
-    public static void apply(Supplier<InputStream> content, long index, KeyValueMachine store, LongConsumer accepted)
+    public static void apply(
+            Supplier<InputStream> content, ApplyContext entry, KeyValueMachine store, LongConsumer accepted)
             throws IOException {
+        long index = entry.index();
         ClientRun.current().restoredLedger().beginRestore(index);
-        StoreReplacement.apply(content, index, store, accepted);
+        StoreReplacement.apply(content, entry, store, accepted);
         LedgerTap.restored(ClientRun.current(), index, store);
     }
 }

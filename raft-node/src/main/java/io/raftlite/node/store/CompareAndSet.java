@@ -1,0 +1,97 @@
+package io.raftlite.node.store;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.raftlite.RaftException;
+import io.raftlite.RaftException.Rejected;
+import io.raftlite.node.calls.Calls;
+import io.raftlite.node.kv.Page;
+import io.raftlite.node.kv.Scan;
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.protocol.StoreTransaction.Test;
+import io.raftlite.protocol.StoreTransactionResult;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/**
+ * Replaces the expected value of a key, which keeps its TTL or lease.
+ *
+ * <p>Below version 5, no command can do that. The key is then read first: one that expires is refused, and any other is set only if it is
+ * still as it was read.
+ *
+ * @param set the key and its new value
+ */
+record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWrites.Execution {
+    private static final int MAX_ATTEMPTS = 10;
+
+    @Override
+    public CompletableFuture<Applied> run(
+            Origin origin, BiFunction<ByteBuffer, Origin, CompletableFuture<Applied>> submit) {
+        return attempt(origin, submit, 1);
+    }
+
+    private CompletableFuture<Applied> attempt(
+            Origin origin, BiFunction<ByteBuffer, Origin, CompletableFuture<Applied>> submit, int number) {
+        if (number > MAX_ATTEMPTS) {
+            return failedFuture(needsUpgrade("the key '" + set.key() + "' is set to the same value again and again"));
+        }
+        Step change = new Step(Action.CHANGE, set.key(), set.value(), 0, 0);
+        return submit.apply(new StoreTransaction(List.of(hasValue()), List.of(change)).encoded(), origin)
+                .exceptionallyCompose(failure -> isBelowVersion(failure)
+                        ? calls.read(Scan.of(set.key()).encoded())
+                                .thenCompose(read -> submit.apply(setIfUnchanged(read), origin))
+                        : failedFuture(failure))
+                .thenCompose(applied -> wasRewritten(applied)
+                        ? attempt(StoreWrites.next("again", origin), submit, number + 1)
+                        : completedFuture(applied));
+    }
+
+    /** The expected and the new value may exceed the limit for a command together. */
+    private Condition hasValue() {
+        return Condition.ofValue(set.key(), expected).shortened();
+    }
+
+    private static boolean isBelowVersion(Throwable failure) {
+        return Calls.reason(failure) instanceof Rejected rejected && rejected.reason() == Rejected.Reason.CONFLICT;
+    }
+
+    /** Another value gets a command too, because this may be the retry of a request that has set it. */
+    private ByteBuffer setIfUnchanged(Applied read) {
+        Optional<Page.Item> found = Page.decode(read.result()).items().stream()
+                .filter(item -> item.value().equals(expected))
+                .findFirst();
+        if (found.isPresent() && found.get().stored().ttlMillis().isPresent()) {
+            throw needsUpgrade("the key '" + set.key() + "' would lose its TTL or lease");
+        }
+        Condition isUnchanged = new Condition(
+                set.key(),
+                Test.VERSION,
+                Content.EMPTY,
+                found.map(Page.Item::version).stream().toList());
+        return new StoreTransaction(List.of(hasValue(), isUnchanged), List.of(set)).encoded();
+    }
+
+    /** Returns whether the key had the expected value, but from a write that followed the read. */
+    private boolean wasRewritten(Applied applied) {
+        if (!StoreTransactionResult.isTransactionResult(applied.result())) {
+            return false;
+        }
+        StoreTransactionResult result = StoreTransactionResult.decode(applied.result());
+        return result.outcome() == StoreTransactionResult.Outcome.COMPARE_FAILED
+                && result.items().getFirst().value().filter(expected::equals).isPresent();
+    }
+
+    private static RaftException needsUpgrade(String reason) {
+        return StoreMachine.needsUpgrade("this compare-and-set", reason);
+    }
+}
