@@ -8,6 +8,12 @@ import com.google.gson.JsonPrimitive;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.node.calls.Calls;
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Step;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -116,6 +122,30 @@ class VersionFiveTest {
 
                 assertThat(all).allMatch(CompletableFuture::join);
             }
+        }
+    }
+
+    @Test
+    void a_key_that_gets_a_ttl_during_a_compare_and_set_keeps_it_in_an_older_store() throws Exception {
+        try (OneNode node = at(4);
+                RaftClient client = clientOf(node)) {
+            client.set("worker", "is idle").join();
+            Calls calls = node.node().served().calls();
+
+            CompletableFuture<Applied> result = new CompareAndSet(
+                            calls, Content.of("is idle"), Step.set("worker", "is busy"))
+                    .run(new Origin.Keyed("once"), (command, origin) -> {
+                        boolean followsRead = StoreTransaction.decode(command).versionNeeded() < 5;
+                        CompletableFuture<?> otherWrite = followsRead
+                                ? client.transaction()
+                                        .set("worker", "is idle", MONTH)
+                                        .submit()
+                                : CompletableFuture.completedFuture(null);
+                        return otherWrite.thenCompose(_ -> calls.submit(command, origin));
+                    });
+
+            assertThatThrownBy(result::join).hasMessageContaining("would lose its TTL");
+            assertLastsAMonth(client, "worker", "is idle");
         }
     }
 
@@ -229,6 +259,27 @@ class VersionFiveTest {
             assertLastsAMonth(client, "held", "live");
             assertThat(client.ttl("permanent").join()).isEmpty();
             assertThat(client.get("worker").join()).isEmpty();
+        }
+    }
+
+    private static byte[] backupWithTtl(String key) throws Exception {
+        try (OneNode node = OneNode.start();
+                RaftClient client = clientOf(node)) {
+            setForAMonth(client, key, "saved");
+            return node.backup();
+        }
+    }
+
+    @Test
+    void the_keys_of_two_restores_share_no_ttl() throws Exception {
+        try (OneNode node = OneNode.start();
+                RaftClient client = clientOf(node)) {
+            node.restore("", backupWithTtl("first"));
+            node.restore("?force=true", backupWithTtl("second"));
+
+            assertThat(client.delete("second").join()).isTrue();
+
+            assertLastsAMonth(client, "first", "saved");
         }
     }
 
