@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,6 +74,35 @@ class RecordedGroupsTest {
                     .contains("\"name\":\"later\"", "\"kind\":\"sum\"")
                     .doesNotContain("gone", "orders");
         }
+    }
+
+    @Test
+    void new_stores_of_an_old_cluster_begin_with_version_4_until_its_catalog_has_risen() throws Exception {
+        unzip();
+        NodeConfig config = NodeConfig.builder(
+                        "shop", "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
+                .data(data)
+                .build();
+
+        try (RaftGroups node = RaftGroups.builder(config)
+                .stores()
+                .kind("sum", name -> new DurableSum(true))
+                .start()) {
+            RaftNode catalog = node.catalog().orElseThrow();
+            catalog.ready().get(1, MINUTES);
+
+            assertThat(versionOfNewStore(node, "before")).isEqualTo(4);
+            catalog.raiseVersion(5).get(1, MINUTES);
+            assertThat(versionOfNewStore(node, "after")).isEqualTo(5);
+        }
+    }
+
+    private static long versionOfNewStore(RaftGroups node, String name) throws Exception {
+        node.create(name, "store", 1, Duration.ofMinutes(1)).get(1, MINUTES);
+        RaftNode store = node.find(name).orElseThrow();
+        // The first command waits until the group has its first version.
+        store.submit(StandardCharsets.UTF_8.encode("SET k=v")).get(1, MINUTES);
+        return store.served().report().versions().orElseThrow().inForce();
     }
 
     private void unzip() throws IOException {
