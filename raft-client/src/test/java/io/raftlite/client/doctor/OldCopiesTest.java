@@ -62,6 +62,16 @@ class OldCopiesTest {
     }
 
     @Test
+    void two_survivors_that_lead_their_own_recoveries_are_a_split() {
+        nodes("B", "B", 9, "term: 3, clusterId: ofB, recoveries: 1, leader: {id: B}");
+        nodes("C", "C", 9, "term: 3, clusterId: ofC, recoveries: 1, leader: {id: C}");
+
+        assertThat(doctor())
+                .startsWith("the cluster is split: B, C lead separate recoveries")
+                .contains("stop all sides but one");
+    }
+
+    @Test
     void an_old_copy_that_a_removed_member_has_elected_is_named_and_no_other_node_is_given_up() {
         nodes("AC", "ABC", 2, "term: 3, leader: {id: C}");
         nodes("B", "BCD", 9, "term: 3, halted: differs");
