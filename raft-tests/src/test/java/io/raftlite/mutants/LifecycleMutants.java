@@ -218,6 +218,12 @@ final class LifecycleMutants {
                         "",
                         "a drill never touches production"),
                 of(
+                        "a recovered node asks only before it listens",
+                        "node/recovery/RecoveryCheck.java",
+                        "rivals.isEmpty() || secondProbe.hasHadLeader(target)",
+                        "true",
+                        "of two recoveries that reach each other, one at most serves"),
+                of(
                         "a marked drill keeps the addresses of the old members",
                         "node/recovery/NodeRecovery.java",
                         "drill.get().separate(group, data)",

@@ -27,6 +27,15 @@ final class RecoveryFindings {
      * @param examined those of the side that is taken for the cluster
      */
     static Optional<Finding> ofTwoSides(List<StatusReport> asked, List<StatusReport> examined) {
+        List<StatusReport> recoveries = asked.stream()
+                .filter(node -> node.recoveries() > 0 && (node.isLeader() || isHeld(node)))
+                .toList();
+        List<StatusReport> rivals = recoveries.stream()
+                .filter(one -> recoveries.stream().anyMatch(other -> areRivals(one, other)))
+                .toList();
+        if (!rivals.isEmpty()) {
+            return Optional.of(ofSplit(rivals));
+        }
         List<StatusReport> held =
                 asked.stream().filter(RecoveryFindings::isHeld).toList();
         if (!held.isEmpty()) {
@@ -34,17 +43,6 @@ final class RecoveryFindings {
                     true,
                     "the recovery of " + names(held) + " is held back" + reason(held),
                     CHOOSE_SIDE + "; in that case, repeat recover, and restart " + names(held)));
-        }
-        List<StatusReport> leaders = asked.stream()
-                .filter(node -> node.isLeader() && node.recoveries() > 0)
-                .toList();
-        if (leaders.stream().anyMatch(one -> leaders.stream().anyMatch(other -> areRivals(one, other)))) {
-            return Optional.of(
-                    new Finding(
-                            true,
-                            "the cluster is split: " + names(leaders)
-                                    + " lead separate recoveries, and each takes writes",
-                            "stop all sides but one at once, and keep their directories; each may have writes that the others lack"));
         }
         List<StatusReport> serving = with(ConditionCode.RECOVERED_BESIDE, asked);
         if (!examined.containsAll(serving)) {
@@ -66,6 +64,33 @@ final class RecoveryFindings {
                 "start the recovered nodes, or give their addresses; only if the recovery was a mistake, stop "
                         + left.get(0).ofNode().name()
                         + ", run raft-node reinstate with its --data, and start it again; all steps are in " + UNDO));
+    }
+
+    private static Finding ofSplit(List<StatusReport> rivals) {
+        List<StatusReport> leaders =
+                rivals.stream().filter(StatusReport::isLeader).toList();
+        String split = "the cluster is split: " + names(rivals) + " were recovered separately, and ";
+        String rejoin = "move the directories of the other nodes aside, and start them with --join";
+        return switch (leaders.size()) {
+            case 0 ->
+                new Finding(
+                        true,
+                        split + "are held back",
+                        "raft-node data inspect shows whose log is longer; stop the other side, run raft-client recover with it and the lost nodes in --lost, and restart the side that you keep; then "
+                                + rejoin);
+            case 1 ->
+                new Finding(
+                        true,
+                        split + "only " + names(leaders) + " serves",
+                        "the other side may have writes that it lacks, which raft-node data backup saves; then "
+                                + rejoin);
+            default ->
+                new Finding(
+                        true,
+                        split + "each takes writes",
+                        "stop all sides but one at once; each may have writes that the others lack, so export those; then "
+                                + rejoin);
+        };
     }
 
     private static boolean areRivals(StatusReport one, StatusReport other) {

@@ -67,7 +67,7 @@ class OldCopiesTest {
         nodes("C", "C", 9, "term: 3, clusterId: ofC, recoveries: 1, leader: {id: C}");
 
         assertThat(doctor())
-                .startsWith("the cluster is split: B, C lead separate recoveries")
+                .startsWith("the cluster is split: B, C were recovered separately, and each takes writes")
                 .contains("stop all sides but one");
     }
 

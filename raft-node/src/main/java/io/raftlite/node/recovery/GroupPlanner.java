@@ -184,8 +184,9 @@ final class GroupPlanner {
                 .forEach(copy -> retired.add(copy.cluster()));
         GroupOrder order = order(source.cluster(), retired, Optional.empty(), removed);
         SortedSet<String> leftOut = nodes(copies.stream()
-                .filter(copy ->
-                        !copy.isEmpty() && !copy.isPending() && !copy.cluster().equals(source.cluster()))
+                .filter(copy -> !copy.isEmpty()
+                        && (!copy.isPending() || copy.isRivalOf(source))
+                        && !copy.cluster().equals(source.cluster()))
                 .toList());
         String note = leftOut.isEmpty()
                 ? ""
@@ -334,7 +335,12 @@ final class GroupPlanner {
     }
 
     private GroupDecision blocked(String note) {
-        GroupOrder nothing = order("", new TreeSet<>(), Optional.empty(), List.of());
+        return blocked(group, note);
+    }
+
+    static GroupDecision blocked(String group, String note) {
+        GroupOrder nothing =
+                new GroupOrder(group, "", new TreeSet<>(), Optional.empty(), List.of(), 0, List.of(), false);
         return new GroupDecision(
                 Outcome.BLOCKED, nothing, Optional.empty(), Nodes.NONE, Nodes.NONE, new TreeSet<>(), note);
     }

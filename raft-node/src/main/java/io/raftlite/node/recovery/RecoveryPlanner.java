@@ -18,9 +18,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Plans the recovery of all groups from the reports of the survivors. Pure: equal reports give an equal plan. */
@@ -63,6 +65,15 @@ public final class RecoveryPlanner {
     }
 
     private List<GroupDecision> plan() {
+        SortedSet<String> sides = recoveredSeparately();
+        if (!sides.isEmpty()) {
+            String reason = sides
+                    + " were recovered separately, and each may have writes that the other lacks; stop the nodes whose"
+                    + " data you give up, and name them as lost";
+            return copies.keySet().stream()
+                    .map(group -> GroupPlanner.blocked(group, reason))
+                    .toList();
+        }
         Optional<GroupDecision> nodes = copies.containsKey(Catalog.NAME)
                 ? Optional.of(decide(Catalog.NAME, Optional.empty()))
                 : Optional.empty();
@@ -84,6 +95,18 @@ public final class RecoveryPlanner {
                 .ifPresent(standbys -> hosts.removeIf(standbys::has));
         Planner planner = new Planner(overview(decisions, hosts));
         return decisions.stream().map(decision -> refill(decision, planner)).toList();
+    }
+
+    /** Returns the nodes whose recoveries of the whole cluster leave each other out. Decided one by one, its groups could go to both sides. */
+    private SortedSet<String> recoveredSeparately() {
+        List<Copy> recovered = Stream.of("", Catalog.NAME)
+                .flatMap(root -> copies.getOrDefault(root, List.of()).stream())
+                .filter(copy -> !copy.isEmpty() && copy.configuration().recoveries() > 0)
+                .toList();
+        return recovered.stream()
+                .filter(copy -> recovered.stream().anyMatch(copy::isRivalOf))
+                .map(Copy::node)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Describes the cluster as it will be after the decisions. A report has nothing about disk space. */

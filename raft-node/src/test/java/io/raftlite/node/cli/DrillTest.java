@@ -24,6 +24,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -217,6 +220,29 @@ class DrillTest {
                         .served().report().status().members().stream()
                                 .anyMatch(member -> member.id().equals("A") && member.reachable()));
         write("A", "later");
+    }
+
+    @Test
+    void two_nodes_that_were_recovered_alone_do_not_both_serve() throws Exception {
+        foundWithTwoStandbys();
+        nodes.stop("A");
+        recover(0, "--members", "S");
+        offline(0, "T", Stream.of("recover", "--yes", "--members", "T"));
+        NodeConfig config = standby("S").data(directory.resolve("S")).build();
+
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            Future<RaftNode> first = thread.submit(() -> RaftNode.start(config));
+            startSecondStandby();
+            nodes.put("S", first.get());
+        }
+
+        try (RaftClient client = RaftClient.connect(address("S") + "," + address("T"))) {
+            await().atMost(WAIT)
+                    .untilAsserted(() -> assertThat(client.admin().examine().findings())
+                            .singleElement()
+                            .satisfies(finding -> assertThat(finding.what())
+                                    .matches("the cluster is split: .*(held back|only . serves)")));
+        }
     }
 
     private void foundWithTwoStandbys() throws Exception {

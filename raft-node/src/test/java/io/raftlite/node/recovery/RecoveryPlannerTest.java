@@ -571,4 +571,38 @@ class RecoveryPlannerTest {
                 .containsExactly(new ConfigurationChange.Remove(NodeId.of("A")));
         assertThat(order.nextSteps(rejoined)).isEmpty();
     }
+
+    @Test
+    void a_plan_that_withdraws_another_retires_the_cluster_that_an_empty_node_has_joined() {
+        list("id", "ABC", 2);
+        new Disk("A", "").with(disk -> disk.cluster = "withdrawn").endsAt(0);
+        new Disk("B", "ABC").endsAt(9);
+        new Disk("C", "ABC").endsAt(9);
+
+        GroupOrder order = plan("A", "").order();
+
+        assertThat(order.cluster()).isEqualTo("old");
+        assertThat(order.retired()).containsExactly("withdrawn");
+    }
+
+    @Test
+    void nothing_is_decided_while_two_nodes_that_were_recovered_alone_both_run() {
+        list("id", "ABC", 2);
+        for (String group : List.of(Catalog.NAME, GROUP)) {
+            for (String node : List.of("B", "C")) {
+                new Disk(node, node)
+                        .with(disk -> {
+                            disk.group = group;
+                            disk.cluster = "of " + node;
+                            disk.members = configuration(node, 1);
+                            disk.isPending = node.equals("C");
+                        })
+                        .endsAt(9);
+            }
+        }
+
+        assertThat(plan("A").outcome()).isEqualTo(GroupDecision.Outcome.BLOCKED);
+        assertThat(plan("A").note()).startsWith("[B, C] were recovered separately");
+        assertThat(summary(plan("AC"))).startsWith("KEPT from=B");
+    }
 }
