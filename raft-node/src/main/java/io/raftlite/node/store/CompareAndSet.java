@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Replaces the expected value of a key, which keeps its TTL or lease.
@@ -32,7 +33,7 @@ import java.util.function.BiFunction;
  * @param set the key and its new value
  */
 record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWrites.Execution {
-    private static final int MAX_ATTEMPTS = 10;
+    private static final int MAX_ATTEMPTS = 100;
 
     @Override
     public CompletableFuture<Applied> run(
@@ -49,7 +50,7 @@ record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWr
         return submit.apply(new StoreTransaction(List.of(hasValue()), List.of(change)).encoded(), origin)
                 .exceptionallyCompose(failure -> isBelowVersion(failure)
                         ? calls.read(Scan.of(set.key()).encoded())
-                                .thenCompose(read -> submit.apply(setIfUnchanged(read), origin))
+                                .thenCompose(read -> setIfUnchanged(read, command -> submit.apply(command, origin)))
                         : failedFuture(failure))
                 .thenCompose(applied -> wasRewritten(applied)
                         ? attempt(StoreWrites.next("again", origin), submit, number + 1)
@@ -65,20 +66,21 @@ record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWr
         return Calls.reason(failure) instanceof Rejected rejected && rejected.reason() == Rejected.Reason.CONFLICT;
     }
 
-    /** Another value gets a command too, because this may be the retry of a request that has set it. */
-    private ByteBuffer setIfUnchanged(Applied read) {
+    /** A key that must not be set gets a command too, which fails: this may be the retry of a request that has set it. */
+    private CompletableFuture<Applied> setIfUnchanged(
+            Applied read, Function<ByteBuffer, CompletableFuture<Applied>> submit) {
         Optional<Page.Item> found = Page.decode(read.result()).items().stream()
                 .filter(item -> item.value().equals(expected))
                 .findFirst();
-        if (found.isPresent() && found.get().stored().ttlMillis().isPresent()) {
-            throw needsUpgrade("the key '" + set.key() + "' would lose its TTL or lease");
-        }
-        Condition isUnchanged = new Condition(
-                set.key(),
-                Test.VERSION,
-                Content.EMPTY,
-                found.map(Page.Item::version).stream().toList());
-        return new StoreTransaction(List.of(hasValue(), isUnchanged), List.of(set)).encoded();
+        boolean expires =
+                found.filter(item -> item.stored().ttlMillis().isPresent()).isPresent();
+        List<Long> versions =
+                found.filter(_ -> !expires).map(Page.Item::version).stream().toList();
+        Condition isUnchanged = new Condition(set.key(), Test.VERSION, Content.EMPTY, versions);
+        return submit.apply(new StoreTransaction(List.of(hasValue(), isUnchanged), List.of(set)).encoded())
+                .thenCompose(applied -> expires && !applied.replayed()
+                        ? failedFuture(needsUpgrade("the key '" + set.key() + "' would lose its TTL or lease"))
+                        : completedFuture(applied));
     }
 
     /** Returns whether the key had the expected value, but from a write that followed the read. */

@@ -113,10 +113,10 @@ class VersionFiveTest {
     void a_write_of_the_same_value_fails_no_compare_and_set_in_an_older_store() throws Exception {
         try (OneNode node = at(4);
                 RaftClient client = clientOf(node)) {
-            for (int round = 0; round < 30; round++) {
+            for (int round = 0; round < 5; round++) {
                 client.set("k", "a b").join();
 
-                List<CompletableFuture<Boolean>> all = IntStream.range(0, 4)
+                List<CompletableFuture<Boolean>> all = IntStream.range(0, 16)
                         .mapToObj(_ -> client.compareAndSet("k", "a b", "a b"))
                         .toList();
 
@@ -158,8 +158,14 @@ class VersionFiveTest {
                     .isEqualTo(200);
 
             assertThat(node.sendWithKey("POST", COMPARE, body, "once").body()).contains("\"replayed\":true");
+            node.send("PUT", "/api/v1/kv/k?ttl=1h", "1");
+            assertThat(node.sendWithKey("POST", COMPARE, body, "once").body()).contains("\"replayed\":true");
+            assertThat(node.sendWithKey("POST", COMPARE, body, "early").statusCode())
+                    .isEqualTo(409);
             raise(node, 5);
             assertThat(node.sendWithKey("POST", COMPARE, body, "once").body()).contains("\"replayed\":true");
+            assertThat(node.sendWithKey("POST", COMPARE, body, "early").statusCode())
+                    .isEqualTo(200);
         }
     }
 
