@@ -127,4 +127,12 @@ class BackupScriptTest {
         assertThat(first).hasContent("another object of that name");
         assertThat(objects()).hasSize(2);
     }
+
+    @Test
+    void a_relative_path_without_a_remote_is_refused() throws Exception {
+        assertThat(scripts.run("raft-backup backups/shop shop.prom").exitCode()).isEqualTo(2);
+
+        assertThat(directory.resolve("backups")).doesNotExist();
+        assertThat(directory.resolve("shop.prom")).doesNotExist();
+    }
 }

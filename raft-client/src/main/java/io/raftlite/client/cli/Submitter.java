@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Submitter {
     private static final String COMMENT = "#";
     static final String TRANSACTION_USAGE = "raft-client submit --txn FILE";
-    private static final Pattern SPACED_SETTING = Pattern.compile("(?i)\\s*(SET|UPDATE)\\s+[^\\s=]+\\s+=\\s");
+    private static final Pattern SPACED_SETTING = Pattern.compile("(?i)\\s*(SET|UPDATE)\\s+[^\\s=]+\\s*=\\s");
     private static final int MAX_QUOTED_LENGTH = 40;
 
     private final CommandContext context;

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Parses and submits the file of {@code submit --txn}, with one condition or step per line:
@@ -90,11 +89,6 @@ final class TransactionText {
             throw new UsageException("the transaction has no step", "add a line like: set x = 100");
         }
         return text;
-    }
-
-    private static boolean matchesAny(String line, Pattern... forms) {
-        String part = BLANKS_AROUND.matcher(line).replaceAll("");
-        return Stream.of(forms).anyMatch(form -> form.matcher(part).matches());
     }
 
     private void add(String line, int number) {

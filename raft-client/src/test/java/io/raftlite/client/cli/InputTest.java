@@ -101,7 +101,7 @@ class InputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"delete cart", "set balance = 90", "a=1"})
+    @ValueSource(strings = {"delete cart", "set balance = 90", "set balance= 90", "a=1"})
     void a_line_that_is_no_command_keeps_all_lines_from_being_sent(String line) throws IOException {
         String lines = "SET a=1\n" + line + "\n";
         Path file = Files.writeString(directory.resolve("steps"), "#".repeat(5 << 20) + "\n" + lines);

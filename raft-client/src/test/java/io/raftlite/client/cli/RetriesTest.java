@@ -51,7 +51,7 @@ class RetriesTest {
             5 5 5 5 scan
             5 5 5 5 scan --watch
             5 5 5 5 export --prefix k
-            5 5 5 5 import FILE
+            5 5 5 5 import --file FILE
             5 5 5 5 backup NEW
             5 5 5 5 backup -
             5 5 5 5 restore FILE
