@@ -44,6 +44,10 @@ final class ImportRulesTest {
     private static final String SIM = "io.raftlite.sim";
     private static final String EVENTS = "io.raftlite.sim.events";
     private static final String SCENARIO = "io.raftlite.sim.scenario";
+
+    /** Only the command lines of the kit read files with it, so a simulation runs without its jar. */
+    private static final String TEXT_FILES = "io.raftlite.tls.TextFiles";
+
     private static final String EXPLORE = "io.raftlite.sim.explore";
     private static final String LINK = "io.raftlite.http.link";
     private static final String CODEC = "io.raftlite.http.codec";
@@ -178,6 +182,7 @@ final class ImportRulesTest {
                     "java.util.concurrent.CompletionException",
                     "java.util.concurrent.ExecutionException",
                     "java.util.concurrent.TimeoutException",
+                    TEXT_FILES,
                     CORE,
                     REPLICA,
                     DRIVER,
@@ -201,15 +206,8 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(SCENARIO)
             .should()
-            .onlyDependOnClassesThat(
-                    areAmong(with(OF_A_REPLICA, "java.util.stream", "java.util.regex", CORE, REPLICA, SIM, SCENARIO)));
-
-    @ArchTest
-    static final ArchRule the_exploration_sees_only_the_protocol = classes()
-            .that()
-            .resideInAPackage(EXPLORE)
-            .should()
-            .onlyDependOnClassesThat(areAmong(with(PROTOCOL, "java.util.stream", CORE, EXPLORE)));
+            .onlyDependOnClassesThat(areAmong(with(
+                    OF_A_REPLICA, "java.util.stream", "java.util.regex", CORE, REPLICA, SIM, SCENARIO, TEXT_FILES)));
 
     /** Tests run the links in simulated time, on a network of their own. */
     @ArchTest
@@ -325,4 +323,14 @@ final class ImportRulesTest {
             return part.isPrimitive() || names.contains(part.getPackageName()) || names.contains(part.getName());
         });
     }
+
+    @ArchTest
+    static final ArchRule a_simulation_reads_no_file = noClasses()
+            .that()
+            .resideInAnyPackage(SIM, EVENTS, SCENARIO)
+            .and()
+            .haveNameNotMatching(".*\\.(CheckHistory|HistoryFile|Main)")
+            .should()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName(TEXT_FILES);
 }

@@ -44,19 +44,15 @@ final class Exemptions {
 
     static final Set<String> METHODS = Set.of(
             // The same calls as a row with another name.
-            "Builder.answerOn",
             "Builder.inMemory",
             "Opener.open",
             "SnapshotOpener.open",
             "Task.run",
-            "StateMachine.repeatsExactly",
             "DurableStateMachine.query",
             "DurableStateMachine.restore",
             "TypedMachine.migrateTo",
             // For this library only.
             "RaftNode.await",
-            "RaftNode.everySecond",
-            "RaftNode.onceServed",
             // Only a damaged, wiped or outdated disk leads to these.
             "FileChecks.isUrgent",
             "FileChecks.lacksSpace",

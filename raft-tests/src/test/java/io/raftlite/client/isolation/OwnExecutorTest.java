@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.ClusterLog;
 import io.raftlite.client.MovePlan;
+import io.raftlite.client.NodeStatus;
 import io.raftlite.client.Place;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
@@ -152,8 +153,11 @@ class OwnExecutorTest {
 
     private static boolean mayBlock(Executable member) {
         Class<?> type = member.getDeclaringClass();
-        boolean isValue =
-                type.isRecord() || type.isEnum() || Throwable.class.isAssignableFrom(type) || type == Transaction.class;
+        boolean isValue = type.isRecord()
+                || type.isEnum()
+                || Throwable.class.isAssignableFrom(type)
+                || type == Transaction.class
+                || type == NodeStatus.class;
         return !isValue
                 && !ClientApi.returnsFuture(member)
                 && !EXEMPT.matcher(ClientApi.name(member)).matches();
