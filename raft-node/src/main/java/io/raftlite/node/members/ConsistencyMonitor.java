@@ -122,7 +122,9 @@ public final class ConsistencyMonitor {
         try {
             isCompared = compare();
         } catch (Exception | OutOfMemoryError failure) {
-            if (!(failure.getCause() instanceof RaftException.NodeStopped)) {
+            // A member that has stopped, or was removed, has nothing to compare.
+            if (!(failure.getCause() instanceof RaftException.NodeStopped
+                    || failure.getCause() instanceof RaftException.NotLeader)) {
                 logger.warn("{} [MEMBER] could not compare its data with that of the others", name, failure);
             }
         }
