@@ -253,8 +253,8 @@ class GroupsOfflineTest {
         assertThat(run("data", "inspect", "--json", data("A"))).isOne();
         assertThat(said.toString().lines()).hasSize(4).last().asString().contains("\"clusterName\":\"raft/second\"");
         assertThat(run("data", "dump", data("A"))).isEqualTo(2);
-        assertThat(check("--groups")).isZero();
-        assertThat(said.toString()).contains("warning: the group first could not start", "OK: node A");
+        assertThat(check("--groups")).isOne();
+        assertThat(said.toString()).contains("the node would start, but the group first could not start");
     }
 
     @Test

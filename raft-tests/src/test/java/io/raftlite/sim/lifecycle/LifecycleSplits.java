@@ -62,7 +62,7 @@ final class LifecycleSplits {
         if (!isUsed || !prepare()) {
             return;
         }
-        if (random.happens(0.15)) {
+        if (random.happens(0.25)) {
             recoverEachAlone();
             return;
         }
