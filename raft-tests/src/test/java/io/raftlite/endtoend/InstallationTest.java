@@ -75,8 +75,10 @@ class InstallationTest {
         assertThat(commands).contains("mvn -Dmaven.test.skip install");
 
         for (String command : commands) {
-            assertThat(maven.run(PrivateMaven.cloneInto(home), inCompanyDirectory(command)))
-                    .doesNotContain("WARNING");
+            // Maven also warns if a mirror lacks the optional list of its prefixes.
+            assertThat(maven.run(PrivateMaven.cloneInto(home), inCompanyDirectory(command))
+                            .lines())
+                    .noneMatch(line -> line.contains("WARNING") && !line.contains("/.meta/prefixes.txt"));
         }
     }
 
