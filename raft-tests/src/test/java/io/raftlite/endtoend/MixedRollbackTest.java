@@ -55,8 +55,7 @@ class MixedRollbackTest {
     @Test
     void a_cluster_goes_back() throws Exception {
         cluster = new RealCluster(directory, 1);
-        cluster.useIds();
-        cluster.startAll();
+        foundWithEarlierRelease();
         logs.add("");
         awaitHealth();
         increment("", nextKey());
@@ -67,6 +66,7 @@ class MixedRollbackTest {
         cluster.start("A");
         cluster.options();
         awaitHealth();
+        restart(Jars.nodeJar());
         goBack();
 
         cluster.join("B", "A");
@@ -98,9 +98,9 @@ class MixedRollbackTest {
     @Test
     void a_cluster_with_groups_goes_back() throws Exception {
         cluster = new RealCluster(directory, 3, "--groups");
-        cluster.useIds();
-        cluster.startAll();
+        foundWithEarlierRelease();
         awaitHealth();
+        restart(Jars.nodeJar());
         client("groups create orders --on A,B");
         increment("/groups/orders", nextKey());
         Path backup = backUp("/groups/orders", "orders.raft");
@@ -137,6 +137,13 @@ class MixedRollbackTest {
         client("recover --lost B --yes");
         restart(earlier.nodeJar());
         assertThat(incrementAll(key)).isEqualTo(counts);
+    }
+
+    /** A cluster that this release founds has a version that the earlier one lacks. */
+    private void foundWithEarlierRelease() throws InterruptedException {
+        cluster.useIds();
+        cluster.names().forEach(name -> cluster.version(name, earlier::nodeJar));
+        cluster.startAll();
     }
 
     /** Kills all nodes right after a command with a key. The earlier release knows its result, and this one knows the next. */

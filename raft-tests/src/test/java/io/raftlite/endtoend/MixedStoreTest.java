@@ -55,8 +55,10 @@ class MixedStoreTest {
                 throws IllegalAccessException {
             Method method = Stream.of(type.getMethods())
                     .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length)
-                    .filter(each -> Stream.of(each.getParameterTypes())
-                            .noneMatch(parameter -> parameter.getSimpleName().equals("ApplyContext")))
+                    .filter(each -> target == null
+                            || Stream.of(each.getParameterTypes())
+                                    .noneMatch(parameter ->
+                                            parameter.getSimpleName().equals("ApplyContext")))
                     .findFirst()
                     .orElseThrow();
             method.setAccessible(true);

@@ -880,7 +880,8 @@ class RecoverTest {
 
         start("B");
 
-        assertThat(conditions("B", "")).contains(held("A"));
+        assertThat(conditions("B", ""))
+                .contains(held("A").replace("the old cluster", "the cluster is split: another recovery"));
         assertThat(plain.get("B").status().configuration().recoveries()).isZero();
     }
 
