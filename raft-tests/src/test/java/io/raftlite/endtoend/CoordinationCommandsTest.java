@@ -133,9 +133,10 @@ class CoordinationCommandsTest {
         watch.awaitLine("the removed key", "ran w/a gone"::equals);
         assertThat(cluster.submit("A", "SET w/c=" + "x".repeat(200_000)).statusCode())
                 .isEqualTo(200);
-        watch.awaitLine("the key whose value fits into no variable", "ran w/c "::equals);
+        assertThat(watch.awaitExit(RunningProcess.LIMIT)).isEqualTo(2);
 
-        assertThat(watch.text()).contains("w/a=1\n", "w/b=2\n", "ran w/b 2\n", "w/a\n");
-        watch.kill();
+        assertThat(watch.text())
+                .contains("w/a=1\n", "w/b=2\n", "ran w/b 2\n", "w/a\n")
+                .doesNotContain("ran w/c");
     }
 }
