@@ -42,8 +42,16 @@ final class FakeStore {
     }
 
     private static Response execute(StoreTransaction transaction, Function<Received, Response> script) {
-        byte[] body =
-                TransactionJson.request(transaction).content().orElseThrow().bytes();
+        // The scripts know no TTLs, so a change is a set to them.
+        List<StoreTransaction.Step> steps = transaction.steps().stream()
+                .map(step -> step.action() == StoreTransaction.Action.CHANGE
+                        ? StoreTransaction.Step.set(step.key(), step.value().text())
+                        : step)
+                .toList();
+        byte[] body = TransactionJson.request(new StoreTransaction(transaction.conditions(), steps))
+                .content()
+                .orElseThrow()
+                .bytes();
         Response response = script.apply(new Received("POST", "/api/v1/txn", new String(body, StandardCharsets.UTF_8)));
         if (response.status() == 412) {
             List<Item> failed = Json.objects(json(response), "failed").stream()
