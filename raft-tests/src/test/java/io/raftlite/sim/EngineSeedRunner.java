@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.sim.jvm.EngineClassLoader;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -75,7 +76,7 @@ public final class EngineSeedRunner {
                 counts.put("failovers", report.failovers());
                 counts.put("hash", report.traceHash());
                 report.reached().forEach(situation -> counts.put(situation.name(), 1L));
-                return counts;
+                return Collections.unmodifiableMap(counts);
             } catch (SimulationException failure) {
                 System.out.println("seed " + seed + ": "
                         + failure.getMessage().lines().findFirst().orElse(""));

@@ -87,6 +87,7 @@ final class DemoNode {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private synchronized void ended(Process ended) {
         if (process == ended) {
             relay.close();

@@ -51,6 +51,7 @@ final class TreeNode {
         return generation;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean isLeaf() {
         return children == NO_CHILDREN;
     }

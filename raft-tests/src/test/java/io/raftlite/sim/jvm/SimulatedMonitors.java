@@ -37,6 +37,7 @@ final class SimulatedMonitors extends MethodVisitor {
 
     /** Drops the handler that repeats a failed release: the JIT compiler refuses a method with a call in it. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void visitTryCatchBlock(Label start, Label end, Label handler, String type) {
         if (start != handler) {
             super.visitTryCatchBlock(start, end, handler, type);

@@ -168,7 +168,7 @@ final class SplitWorkload extends ProcessHost {
     /** Returns a connection that records the attempts of the shipped client. */
     SimConnection connect(SimJvm opener, LifecycleHost node) {
         return new SimConnection(run, opener, node.id(), node) {
-            /** The client may ask this node to forward a request to an address that it cannot reach itself. */
+            // The client may ask this node to forward a request to an address that it cannot reach itself.
             private LifecycleHost asked = node;
 
             @Override
