@@ -6,6 +6,7 @@ import io.raftlite.client.admin.BackupClient;
 import io.raftlite.client.admin.BackupExport;
 import io.raftlite.client.admin.Exported;
 import io.raftlite.client.http.ProgressListener;
+import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.common.AtomicFile;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.protocol.SessionWindow;
 import java.net.ProtocolException;
 import java.net.URI;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
 import java.nio.charset.StandardCharsets;

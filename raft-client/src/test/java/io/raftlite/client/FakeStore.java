@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Content;

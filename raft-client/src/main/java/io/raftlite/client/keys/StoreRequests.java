@@ -1,6 +1,9 @@
-package io.raftlite.client;
+package io.raftlite.client.keys;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.Applied;
+import io.raftlite.client.KeyPage;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.calls.ClientFutures;
@@ -26,23 +29,23 @@ import org.jspecify.annotations.Nullable;
  * <p>Its commands are texts, in which a key ends at a blank or at {@code =}. Arguments that would change the meaning of
  * a command are refused here, before it is sent.
  */
-final class StoreRequests {
+public final class StoreRequests {
     private static final Pattern IDEMPOTENCY_KEY = Pattern.compile("[!-~]([ -~]{0,126}[!-~])?");
 
     private static final int MAX_KEYS = 1_000;
 
     private StoreRequests() {}
 
-    static ClientRequest command(String command) {
+    public static ClientRequest command(String command) {
         return ClientRequest.command(requireText("command", command));
     }
 
-    static ClientRequest command(String command, String idempotencyKey) {
+    public static ClientRequest command(String command, String idempotencyKey) {
         return keyed(command(command), idempotencyKey);
     }
 
     /** Adds the idempotency key of a program to a request of any kind. */
-    static ClientRequest keyed(ClientRequest request, String idempotencyKey) {
+    public static ClientRequest keyed(ClientRequest request, String idempotencyKey) {
         if (!IDEMPOTENCY_KEY
                 .matcher(Objects.requireNonNull(idempotencyKey, "idempotencyKey"))
                 .matches()) {
@@ -53,21 +56,21 @@ final class StoreRequests {
         return request.keyed(idempotencyKey);
     }
 
-    static ClientRequest set(String key, String value) {
+    public static ClientRequest set(String key, String value) {
         return ClientRequest.command("SET " + requirePlainKey(key) + "=" + requireText("value", value));
     }
 
-    static ClientRequest delete(String key) {
+    public static ClientRequest delete(String key) {
         return ClientRequest.command("DEL " + requirePlainKey(key));
     }
 
     /** Both values must be words. */
-    static ClientRequest compareAndSet(String key, String expected, String value) {
+    public static ClientRequest compareAndSet(String key, String expected, String value) {
         return ClientRequest.command("CAS " + requirePlainKey(key) + " " + requireText("expected value", expected) + " "
                 + requireText("new value", value));
     }
 
-    static ClientRequest compareAndSet(String key, Optional<String> expected, String value) {
+    public static ClientRequest compareAndSet(String key, Optional<String> expected, String value) {
         JsonObject body = Json.of("key", key);
         expected.ifPresent(text -> body.addProperty("expected", text));
         body.addProperty("value", value);
@@ -75,16 +78,16 @@ final class StoreRequests {
                 .keyed(UUID.randomUUID().toString());
     }
 
-    static ClientRequest increment(String key, long by) {
+    public static ClientRequest increment(String key, long by) {
         return ClientRequest.command("INCR " + requirePlainKey(key) + " " + by);
     }
 
     /** Uses a command, because a path cannot contain every key: {@code ..} would lead to another path. */
-    static ClientRequest get(String key) {
+    public static ClientRequest get(String key) {
         return ClientRequest.command("GET " + requirePlainKey(key));
     }
 
-    static ClientRequest scan(String prefix, String after, int limit, String parameters) {
+    public static ClientRequest scan(String prefix, String after, int limit, String parameters) {
         if (limit < 1 || limit > MAX_KEYS) {
             throw invalid(
                     "a page has 1 to 1,000 keys, not " + limit,
@@ -97,23 +100,23 @@ final class StoreRequests {
                         + parameters);
     }
 
-    static String encode(String text) {
+    public static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Returns whether a text command can have a key. Others are left to {@link #requireKey}. */
-    static boolean isPlain(@Nullable String key) {
+    public static boolean isPlain(@Nullable String key) {
         return key == null || key.isEmpty() || Keys.isPlain(key);
     }
 
-    static String requireKey(String key) {
+    public static String requireKey(String key) {
         if (Objects.requireNonNull(key, "key").isEmpty()) {
             throw invalid("a key cannot be empty", "choose another key");
         }
         return requireText("key", key);
     }
 
-    static String requirePlainKey(String key) {
+    public static String requirePlainKey(String key) {
         if (!Keys.isPlain(requireKey(key))) {
             throw invalid(
                     "counters and locks need a key of one word without '=', unlike '" + key + "'",
@@ -122,7 +125,7 @@ final class StoreRequests {
         return key;
     }
 
-    static String requireText(String what, String text) {
+    public static String requireText(String what, String text) {
         if (!canEncode(Objects.requireNonNull(text, what))) {
             throw invalid(
                     "the " + what + " has half a surrogate pair, which is not a character", "correct the " + what);
@@ -140,23 +143,23 @@ final class StoreRequests {
         return true;
     }
 
-    static InvalidCommand invalid(String reason, String hint) {
+    public static InvalidCommand invalid(String reason, String hint) {
         return new InvalidCommand(reason + "; nothing was done", ErrorCodes.INVALID_COMMAND, hint);
     }
 
     /** Returns the outcome of a command that was done. The results of the store are text. */
-    static Applied applied(NodeResponse response) {
+    public static Applied applied(NodeResponse response) {
         CommandFrames.Done done = response.done().orElseThrow();
         String value = StandardCharsets.UTF_8.decode(done.bytes().duplicate()).toString();
         return new Applied(value, done.index(), done.term(), done.replayed());
     }
 
-    static long number(NodeResponse response) {
+    public static long number(NodeResponse response) {
         return Long.parseLong(applied(response).result());
     }
 
     /** Returns empty if the key has no value; throws any other rejection. */
-    static <T> Optional<T> nothing(No no) {
+    public static <T> Optional<T> nothing(No no) {
         if (no.code().equals(ErrorCodes.NOT_FOUND)) {
             return Optional.empty();
         }
@@ -164,18 +167,18 @@ final class StoreRequests {
     }
 
     /** Throws the failure of a compare-and-set again. A binary value is no error there: it differs from every text. */
-    static NodeResponse binaryIsUnequal(Throwable failure) {
+    public static NodeResponse binaryIsUnequal(Throwable failure) {
         RaftClientException reason = ClientFutures.toClientException(failure);
         throw reason.code().equals(ErrorCodes.NOT_TEXT) ? new No("NO", ErrorCodes.COMPARE_FAILED, "") : reason;
     }
 
-    static KeyPage page(JsonObject json) {
+    public static KeyPage page(JsonObject json) {
         List<KeyPage.Item> items =
                 Json.objects(json, "items").stream().map(StoreRequests::item).toList();
         return new KeyPage(items, Json.optional(json, "next"));
     }
 
-    static KeyPage.Item item(JsonObject json) {
+    public static KeyPage.Item item(JsonObject json) {
         return new KeyPage.Item(
                 Json.string(json, "key"),
                 StoreValues.of(json).orElse(""),

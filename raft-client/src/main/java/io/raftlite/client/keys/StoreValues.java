@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.keys;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
@@ -10,30 +10,30 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** Reads values, which responses and the public records have as a text, or as base64 if they are binary. */
-final class StoreValues {
+public final class StoreValues {
     private StoreValues() {}
 
-    static boolean isBinary(JsonObject json) {
+    public static boolean isBinary(JsonObject json) {
         return Json.has(json, Content.BASE64_FIELD);
     }
 
     /** Returns the text or the base64 in an object; empty if it has no value. */
-    static Optional<String> of(JsonObject json) {
+    public static Optional<String> of(JsonObject json) {
         return Json.optional(json, isBinary(json) ? Content.BASE64_FIELD : Content.TEXT_FIELD);
     }
 
-    static byte[] bytes(String value, boolean isBinary) {
+    public static byte[] bytes(String value, boolean isBinary) {
         return isBinary ? Base64.getDecoder().decode(value) : value.getBytes(StandardCharsets.UTF_8);
     }
 
-    static String text(String key, byte[] value) {
+    public static String text(String key, byte[] value) {
         Content content = Content.of(value);
         requireText(key, content.isBinary());
         return content.text();
     }
 
     /** Refuses to show a binary value to a reader of text. */
-    static void requireText(String key, boolean isBinary) {
+    public static void requireText(String key, boolean isBinary) {
         if (isBinary) {
             throw new Refused(
                     "the value of the key '" + key + "' is binary, not text",
