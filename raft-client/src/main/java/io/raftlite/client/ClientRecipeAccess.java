@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.RecipeAccess;
+import io.raftlite.client.leases.LeaseShutdown;
 import java.time.Duration;
 
 /** Gives the recipes access to the package-private methods that they need. */

@@ -62,7 +62,7 @@ final class LockQueues {
             throw new IllegalArgumentException("the time " + atMost + " is negative");
         }
         cluster.requireOpen();
-        if (lease.isOwnerClosing() && lease.isAlive()) {
+        if (lease.user().isOwnerClosing() && lease.isAlive()) {
             // The grace at exit waits only for the locks that were held when it began.
             throw ClientFutures.closed();
         }

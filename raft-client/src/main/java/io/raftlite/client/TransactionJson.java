@@ -3,6 +3,7 @@ package io.raftlite.client;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.leases.LeaseRenewer;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.StoreTransaction;

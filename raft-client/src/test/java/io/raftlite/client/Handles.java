@@ -6,6 +6,10 @@ import io.raftlite.client.calls.GroupCalls;
 import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.http.Connections;
 import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.leases.LeaseExpiry;
+import io.raftlite.client.leases.LeaseOwner;
+import io.raftlite.client.leases.LeaseRenewer;
+import io.raftlite.client.leases.LeaseUser;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -41,11 +45,24 @@ public final class Handles implements AutoCloseable {
 
     /** Ends the TTL of all leases of a client now, as a long pause would. The client notices that at its next check. */
     public static void expireLeases(RaftClient client) {
-        LeaseRenewer renewer = client.group.renewer();
-        for (LeaseState lease : renewer.left(client.coordination().leases())) {
-            lease.end();
-            renewer.renewNow(lease);
-        }
+        LeaseExpiry.expireAll(renewerOf(client), leasesOf(client));
+    }
+
+    /** Does what the exit of the JVM does after {@link RaftClient#closeAtExit}. */
+    public static void exit(RaftClient client, Optional<Duration> grace) {
+        client.end(grace);
+    }
+
+    public static LeaseRenewer renewerOf(RaftClient client) {
+        return client.group.renewer();
+    }
+
+    public static LeaseOwner leasesOf(RaftClient client) {
+        return client.coordination().leases();
+    }
+
+    public static LeaseUser userOf(Lease lease) {
+        return lease.user();
     }
 
     public GroupCalls group() {

@@ -45,7 +45,7 @@ class LockHoldersTest {
 
     /** Renews all leases, because those that are due earlier join the request. */
     private void renew() {
-        client.lease(TTL).opened().join().renewNow();
+        client.lease(TTL).opened().join().user().renewNow();
     }
 
     private long deletes(String path) {
@@ -236,7 +236,7 @@ class LockHoldersTest {
             return FakeNode.broken();
         });
 
-        client.sharedLease(ttl).renewNow();
+        client.sharedLease(ttl).user().renewNow();
 
         // The key of the lock is read only after a successful renewal.
         await().atMost(WAIT).until(() -> !node.received("/submit").isEmpty());

@@ -70,7 +70,7 @@ class PermitsTest {
 
     private void expire(Lease lease) {
         node.on("/api/v1/leases/renew", new Response(200, "{\"renewed\":[],\"expired\":[\"" + lease.id() + "\"]}"));
-        lease.renewNow();
+        lease.user().renewNow();
     }
 
     @Test
@@ -91,7 +91,7 @@ class PermitsTest {
         permit.onLost(() -> lost.complete(null));
 
         node.on("/submit", FakeNode.problem(404, "not-found", "applied", false));
-        client.sharedLease(TTL_OF_PERMITS).renewNow();
+        client.sharedLease(TTL_OF_PERMITS).user().renewNow();
 
         assertThat(lost).succeedsWithin(WAIT);
         assertThat(permit.isHeld()).isFalse();

@@ -47,32 +47,32 @@ final class ClientMutants {
                         .in("5+flood"),
                 fault(
                         "a renewal counts from its response",
-                        "client/LeaseRenewer.java",
+                        "client/leases/LeaseRenewer.java",
                         "lease.renewed(begun);\n",
                         "lease.renewed(now);\n",
                         HELD),
                 fault(
                         "a lease is alive until the timer reports its loss",
-                        "client/Lease.java",
+                        "client/leases/LeaseUser.java",
                         "state.isAlive(System.nanoTime())",
                         "state.isOpen()",
                         HELD),
                 fault(
                                 "a lease ends as late as in the cluster",
-                                "client/LeaseState.java",
+                                "client/leases/LeaseState.java",
                                 " - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());",
                                 ";",
                                 HELD)
                         .in("12"),
                 fault(
                         "a lease is alive until the cluster refuses a renewal",
-                        "client/LeaseState.java",
+                        "client/leases/LeaseState.java",
                         "boolean isPast = nowNanos - endNanos >= 0;",
                         "boolean isPast = !isOpen && nowNanos - endNanos >= 0;",
                         HELD),
                 fault(
                                 "a late renewal brings a lost lease back",
-                                "client/LeaseState.java",
+                                "client/leases/LeaseState.java",
                                 "wasSeenOver |= isOpen && isPast;",
                                 "",
                                 HELD)
@@ -157,7 +157,7 @@ final class ClientMutants {
                         WATCHES),
                 fault(
                                 "a renewal is hedged only once",
-                                "client/LeaseRequests.java",
+                                "client/leases/LeaseRequests.java",
                                 "hedge(deadline, delay, Durations.min(backoff.multipliedBy(2), MAX_ATTEMPT), ended, send);",
                                 "",
                                 LEASES)

@@ -1,9 +1,13 @@
-package io.raftlite.client;
+package io.raftlite.client.leases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
+import io.raftlite.client.Lease;
+import io.raftlite.client.RaftClient;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +34,7 @@ class LeaseTimerTest {
     }
 
     private Object field(String name) {
-        LeaseRenewer renewer = client.group.renewer();
+        LeaseRenewer renewer = Handles.renewerOf(client);
         synchronized (renewer) {
             return assertThat(renewer).extracting(name).actual();
         }
@@ -74,9 +78,9 @@ class LeaseTimerTest {
         node.on(RENEW, FakeNode.problem(403, "forbidden", "not-applied", false), RENEWED);
         Lease lease = client.lease(TTL).opened().join();
 
-        lease.renewNow();
+        Handles.userOf(lease).renewNow();
         await().atMost(WAIT).until(() -> daysUntilCheck() == 1);
-        lease.renewNow();
+        Handles.userOf(lease).renewNow();
         await().atMost(WAIT).until(() -> daysUntilCheck() == 10);
 
         assertThat(lease.isAlive()).isTrue();
@@ -86,7 +90,7 @@ class LeaseTimerTest {
     void a_lease_whose_renewal_has_no_response_is_checked_at_its_end() throws InterruptedException {
         node.silentFor(RENEW);
 
-        client.lease(TTL).opened().join().renewNow();
+        Handles.userOf(client.lease(TTL).opened().join()).renewNow();
         node.awaitSilenced();
 
         assertThat(daysUntilCheck()).isEqualTo(30);
@@ -96,7 +100,7 @@ class LeaseTimerTest {
     void the_timer_stops_after_the_last_lease_and_starts_again_with_the_next() {
         Lease last = client.lease(TTL).opened().join();
         last.close();
-        last.renewNow();
+        Handles.userOf(last).renewNow();
         await().atMost(WAIT).until(() -> timer().isCancelled());
 
         client.lease(TTL).opened().join();

@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.leases;
 
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.common.Timer;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Without a grace, no lock counts as held. A lease is revoked only after its listeners have returned, or after ten seconds.
  */
-final class LeaseShutdown {
+public final class LeaseShutdown {
     private static final Logger logger = LoggerFactory.getLogger(LeaseShutdown.class);
     private static final int MAX_STOP_SECONDS = 10;
 
@@ -68,7 +68,7 @@ final class LeaseShutdown {
     private CompletableFuture<Void> endAfterGrace() {
         List<LeaseState> left = renewer.left(owner);
         List<LeaseState> unheld = left.stream()
-                .filter(lease -> renewer.users(lease).stream().noneMatch(Lease::holdsLock))
+                .filter(lease -> renewer.users(lease).stream().noneMatch(LeaseUser::holdsLock))
                 .toList();
         if (unheld.size() < left.size()) {
             logger.warn("locks are still held after the grace of closeAtExit, and are left to their TTL");
@@ -87,7 +87,7 @@ final class LeaseShutdown {
     }
 
     /** Returns a future that completes when a revocation has ended in any way, or has taken too long for a process that is leaving. */
-    static CompletableFuture<Void> briefly(CompletableFuture<?> revocation) {
+    public static CompletableFuture<Void> briefly(CompletableFuture<?> revocation) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         var _ = revocation.whenComplete((result, failure) -> ended.complete(null));
         return Timer.OF_CLIENTS.within(MAX_REVOKE_WAIT, ended, null);

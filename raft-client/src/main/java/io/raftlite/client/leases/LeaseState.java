@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.leases;
 
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class LeaseState {
     private boolean wasSeenOver;
 
     // Guarded by LeaseRenewer.
-    final Set<Lease> users = new LinkedHashSet<>();
+    final Set<LeaseUser> users = new LinkedHashSet<>();
     boolean isRenewing;
     boolean isRevoked;
     long openByNanos;

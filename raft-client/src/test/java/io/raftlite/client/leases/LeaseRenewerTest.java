@@ -1,10 +1,15 @@
-package io.raftlite.client;
+package io.raftlite.client.leases;
 
 import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
+import io.raftlite.client.Lease;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
@@ -43,7 +48,7 @@ class LeaseRenewerTest {
     @Test
     void a_lease_ends_here_before_it_ends_in_the_cluster() {
         long second = TimeUnit.SECONDS.toNanos(1);
-        LeaseState lease = new LeaseState(client.coordination().leases(), Duration.ofSeconds(9), false, 5);
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), Duration.ofSeconds(9), false, 5);
         assertThat(lease.isAlive(6)).isFalse();
 
         lease.open();
@@ -62,7 +67,7 @@ class LeaseRenewerTest {
     @Test
     void a_lease_that_was_seen_to_be_over_is_not_brought_back_by_a_late_response() {
         long second = TimeUnit.SECONDS.toNanos(1);
-        LeaseState lease = new LeaseState(client.coordination().leases(), Duration.ofSeconds(9), false, 0);
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), Duration.ofSeconds(9), false, 0);
         lease.open();
         assertThat(lease.isAlive(9 * second)).isFalse();
 
@@ -75,7 +80,7 @@ class LeaseRenewerTest {
     @Test
     void a_late_response_to_an_earlier_renewal_does_not_shorten_a_lease() {
         long second = TimeUnit.SECONDS.toNanos(1);
-        LeaseState lease = new LeaseState(client.coordination().leases(), Duration.ofSeconds(9), false, 0);
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), Duration.ofSeconds(9), false, 0);
         lease.open();
         lease.renewed(6 * second);
 
@@ -100,7 +105,7 @@ class LeaseRenewerTest {
             assertThat(state.isDue(opened + state.periodNanos())).isTrue();
             long left = state.leftNanos(opened);
 
-            lease.renewNow();
+            Handles.userOf(lease).renewNow();
             Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> state.leftNanos(opened) > left);
 
             assertThat(state.isDue(arrivedNanos.get() + state.periodNanos())).isTrue();
@@ -108,7 +113,8 @@ class LeaseRenewerTest {
     }
 
     private static LeaseState stateOf(Lease lease) {
-        return (LeaseState) assertThat(lease).extracting("state").actual();
+        return (LeaseState)
+                assertThat(Handles.userOf(lease)).extracting("state").actual();
     }
 
     @Test
@@ -144,7 +150,7 @@ class LeaseRenewerTest {
             lease.opened().join();
         }
 
-        leases.get(0).renewNow();
+        Handles.userOf(leases.get(0)).renewNow();
         node.awaitSilenced();
 
         assertThat(node.received(RENEW).get(0).body())
@@ -210,7 +216,7 @@ class LeaseRenewerTest {
         stateOf(justUsed).usedUntil(System.nanoTime() - DAY.toNanos());
         justUsed.close();
 
-        client.lease(DAY.multipliedBy(2)).opened().join().renewNow();
+        Handles.userOf(client.lease(DAY.multipliedBy(2)).opened().join()).renewNow();
         node.awaitSilenced();
 
         assertThat(node.received(RENEW).get(0).body()).contains(justUsed.id()).doesNotContain(unused.id());
@@ -226,7 +232,7 @@ class LeaseRenewerTest {
         lease.close();
         lease.close();
 
-        assertThat(client.group.renewer().left(client.coordination().leases())).isEmpty();
+        assertThat(Handles.renewerOf(client).left(Handles.leasesOf(client))).isEmpty();
         assertThat(node.received(PATH))
                 .filteredOn(asked -> asked.method().equals("DELETE"))
                 .singleElement()
@@ -255,7 +261,7 @@ class LeaseRenewerTest {
         node.heldBy(responses);
         Lease opening = client.lease(DAY);
 
-        open.renewNow();
+        Handles.userOf(open).renewNow();
         Awaitility.await().atMost(WAIT).until(() -> !node.received(RENEW).isEmpty());
         responses.countDown();
 
@@ -292,7 +298,7 @@ class LeaseRenewerTest {
     @Test
     void a_renewal_may_take_only_as_long_as_its_lease_lasts() {
         long second = TimeUnit.SECONDS.toNanos(1);
-        LeaseState lease = new LeaseState(client.coordination().leases(), Duration.ofSeconds(20), false, 0);
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), Duration.ofSeconds(20), false, 0);
         lease.open();
 
         assertThat(lease.leftNanos(15 * second)).isEqualTo(4 * second);
@@ -303,11 +309,11 @@ class LeaseRenewerTest {
         Response none = new Response(-1, "");
         node.on(RENEW, none, none, RENEWED);
         CompletableFuture<Boolean> isRenewed = new CompletableFuture<>();
-        LeaseState lease = new LeaseState(client.coordination().leases(), Duration.ofSeconds(1), false, 0);
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), Duration.ofSeconds(1), false, 0);
         // The short time to live makes the hedges come soon, and this start keeps the deadline away.
         long begunNanos = System.nanoTime() + DAY.toNanos();
 
-        new LeaseRequests(client.cluster.leader())
+        new LeaseRequests(Handles.leasesOf(client).leader())
                 .renew(
                         List.of(lease),
                         List.of(),
@@ -331,7 +337,7 @@ class LeaseRenewerTest {
         CountDownLatch lost = new CountDownLatch(1);
         own.onLost(lost::countDown);
 
-        own.renewNow();
+        Handles.userOf(own).renewNow();
 
         await(lost);
         assertThat(own.isAlive()).isFalse();
@@ -346,11 +352,11 @@ class LeaseRenewerTest {
         CountDownLatch lost = new CountDownLatch(1);
         lease.onLost(lost::countDown);
 
-        lease.renewNow();
+        Handles.userOf(lease).renewNow();
 
         await(lost);
-        assertThat(lease.isOver()).isTrue();
-        assertThat(client.group.renewer().left(client.coordination().leases())).isEmpty();
+        assertThat(Handles.userOf(lease).isOver()).isTrue();
+        assertThat(Handles.renewerOf(client).left(Handles.leasesOf(client))).isEmpty();
     }
 
     /** After an outage, the cluster may still have the lease, with places that their holders could not release. */
@@ -360,7 +366,7 @@ class LeaseRenewerTest {
         lease.close();
         node.on(RENEW, new Response(200, "{\"renewed\":[],\"expired\":[\"" + lease.id() + "\"]}"));
 
-        lease.renewNow();
+        Handles.userOf(lease).renewNow();
 
         Awaitility.await()
                 .atMost(WAIT)
@@ -376,7 +382,7 @@ class LeaseRenewerTest {
         CompletableFuture<Boolean> exists = new CompletableFuture<>();
         lease.monitorKey("a", exists::complete);
 
-        lease.renewNow();
+        Handles.userOf(lease).renewNow();
 
         assertThat(exists).succeedsWithin(WAIT).isEqualTo(true);
     }
@@ -391,7 +397,7 @@ class LeaseRenewerTest {
         lease.monitorKey("a", reports::add);
 
         Awaitility.await().atMost(WAIT).until(() -> {
-            lease.renewNow();
+            Handles.userOf(lease).renewNow();
             return reports.size() >= 2;
         });
 
@@ -403,7 +409,7 @@ class LeaseRenewerTest {
     void the_end_of_a_lease_is_repeated_after_an_outage() {
         node.on(PATH, problem(503, "no-leader", "not-applied", true));
         try (RaftClient hasty = hasty()) {
-            LeaseState lease = new LeaseState(hasty.coordination().leases(), DAY, false, 0);
+            LeaseState lease = new LeaseState(Handles.leasesOf(hasty), DAY, false, 0);
 
             assertThatThrownBy(LeaseRequests.end(lease)::join).hasCauseInstanceOf(RaftClientException.class);
 
@@ -415,7 +421,7 @@ class LeaseRenewerTest {
     @Test
     void the_end_of_a_lease_is_awaited_beyond_a_refusal_of_a_proxy() {
         node.on(PATH, new Response(429, "<html>"), new Response(200, "{\"deleted\":0}"));
-        LeaseState lease = new LeaseState(client.coordination().leases(), DAY, false, 0);
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), DAY, false, 0);
 
         assertThat(LeaseRequests.end(lease)).succeedsWithin(WAIT);
     }
@@ -441,7 +447,7 @@ class LeaseRenewerTest {
 
         assertThatThrownBy(() -> lease.opened().join()).hasCauseInstanceOf(Refused.class);
         assertThat(lease.isAlive()).isFalse();
-        assertThat(lease.isOver()).isTrue();
+        assertThat(Handles.userOf(lease).isOver()).isTrue();
         assertThat(client.sharedLease(DAY).id()).isNotEqualTo(lease.id());
     }
 
@@ -456,7 +462,9 @@ class LeaseRenewerTest {
 
         await(notified);
         assertThat(lease.isAlive()).isFalse();
-        assertThat(lease.lose()).as("listeners that a second loss would notify").isEmpty();
+        assertThat(Handles.userOf(lease).lose())
+                .as("listeners that a second loss would notify")
+                .isEmpty();
         lease.close();
         assertThatThrownBy(() -> client.lease(DAY)).isInstanceOf(Unavailable.class);
     }
@@ -477,7 +485,7 @@ class LeaseRenewerTest {
         List<String> notified = new ArrayList<>();
         lease.onLost(() -> notified.add("lost"));
 
-        client.end(Optional.empty());
+        Handles.exit(client, Optional.empty());
 
         assertThat(notified).containsExactly("lost");
         assertThat(node.received(path + "/" + lease.id()))

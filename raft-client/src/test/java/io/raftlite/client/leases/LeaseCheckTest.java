@@ -1,8 +1,11 @@
-package io.raftlite.client;
+package io.raftlite.client.leases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
+import io.raftlite.client.RaftClient;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -42,7 +45,7 @@ class LeaseCheckTest {
             Field shared = LeaseRenewer.class.getDeclaredField("shared");
             shared.setAccessible(true);
             ShortOfMemory failing = new ShortOfMemory();
-            shared.set(client.group.renewer(), failing);
+            shared.set(Handles.renewerOf(client), failing);
             CompletableFuture<Void> lost = new CompletableFuture<>();
 
             client.lease(Duration.ofSeconds(1)).onLost(() -> lost.complete(null));

@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.leases;
 
+import io.raftlite.client.RaftClient;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.calls.LeaderCaller;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The leases of one {@link RaftClient}, which may be a handle on a group for a single call. The {@link LeaseRenewer} of the group renews those
  * of all handles. A lease has one owner at a time, and is lost when that closes, or the client that owns the connections. Thread-safe.
  */
-final class LeaseOwner {
+public final class LeaseOwner {
     private final LeaderCaller leader;
     private final LeaseRenewer renewer;
 
@@ -27,7 +28,7 @@ final class LeaseOwner {
 
     private volatile boolean isClosing;
 
-    LeaseOwner(LeaderCaller leader, LeaseRenewer renewer, @Nullable LeaseOwner root) {
+    public LeaseOwner(LeaderCaller leader, LeaseRenewer renewer, @Nullable LeaseOwner root) {
         this.leader = leader;
         this.renewer = renewer;
         this.root = root == null ? this : root;
@@ -39,7 +40,7 @@ final class LeaseOwner {
         renewers.add(ofGroup);
     }
 
-    Lease open(Duration ttl, boolean isShared) {
+    public LeaseUser open(Duration ttl, boolean isShared) {
         return renewer.open(this, ttl, isShared);
     }
 
@@ -63,7 +64,7 @@ final class LeaseOwner {
     }
 
     /** Ends its leases in the cluster, those of all groups at the same time; blocks. */
-    void end(Optional<Duration> grace) {
+    public void end(Optional<Duration> grace) {
         ClientFutures.awaitQuietly(CompletableFuture.allOf(beginClose().stream()
                 .map(one -> new LeaseShutdown(one, this))
                 .map(one -> CompletableFuture.runAsync(() -> one.run(grace), leader.connections()::execute))
@@ -71,12 +72,12 @@ final class LeaseOwner {
     }
 
     /** Fails the leases that are not open yet. Call it after the caller is closed. */
-    void failUnopened() {
+    public void failUnopened() {
         beginClose().forEach(one -> one.failUnopened(this));
     }
 
     /** Notifies all users that their leases are lost. Call it after the caller is closed. */
-    void close() {
+    public void close() {
         beginClose().forEach(one -> one.close(this));
     }
 

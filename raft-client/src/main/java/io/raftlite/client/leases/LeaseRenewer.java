@@ -1,5 +1,6 @@
-package io.raftlite.client;
+package io.raftlite.client.leases;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.callbacks.Callbacks;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Opens and renews the leases that a client has in one group, for all of its handles. All that are due, or soon will be, are renewed in one request, so leases with
  * the same time to live share all their requests.
  */
-final class LeaseRenewer {
+public final class LeaseRenewer {
     private static final Logger logger = LoggerFactory.getLogger(LeaseRenewer.class);
     private static final Duration MIN_TTL = Duration.ofMillis(StoreTransaction.MIN_TTL_MILLIS);
     private static final Duration MAX_TTL = Duration.ofMillis(StoreTransaction.MAX_TTL_MILLIS);
@@ -69,7 +70,7 @@ final class LeaseRenewer {
     private long wakeNanos;
     private Future<?> timer = CompletableFuture.completedFuture(null);
 
-    LeaseRenewer(LeaderCaller group) {
+    public LeaseRenewer(LeaderCaller group) {
         this.connections = group.connections();
         this.openNanos = connections.timeout().plus(CHECK_RETRY).toNanos();
         this.requests = new LeaseRequests(group);
@@ -80,10 +81,10 @@ final class LeaseRenewer {
     }
 
     /** Opens a lease; a shared one only if the owner has none with this time to live, and none is free. */
-    Lease open(LeaseOwner owner, Duration ttl, boolean isShared) {
+    LeaseUser open(LeaseOwner owner, Duration ttl, boolean isShared) {
         requireTtl(ttl);
         long now = System.nanoTime();
-        Lease lease;
+        LeaseUser lease;
         synchronized (this) {
             if (owner.isClosing()) {
                 throw ClientFutures.closed();
@@ -118,14 +119,14 @@ final class LeaseRenewer {
                 .min(Comparator.comparing(LeaseState::isFree));
     }
 
-    private Lease use(LeaseState state) {
-        Lease lease = new Lease(this, state);
+    private LeaseUser use(LeaseState state) {
+        LeaseUser lease = new LeaseUser(this, state);
         state.users.add(lease);
         state.holders++;
         return lease;
     }
 
-    static void requireTtl(Duration ttl) {
+    public static void requireTtl(Duration ttl) {
         if (Objects.requireNonNull(ttl, "ttl").compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
             throw StoreRequests.invalid(
                     "a time to live is 1 second to 365 days, not " + Durations.format(ttl),
@@ -134,7 +135,7 @@ final class LeaseRenewer {
     }
 
     /** Returns a time to live as nodes read it. */
-    static String text(Duration ttl) {
+    public static String text(Duration ttl) {
         return ttl.toMillis() % 1_000 == 0 ? ttl.toSeconds() + "s" : ttl.toMillis() + "ms";
     }
 
@@ -297,7 +298,7 @@ final class LeaseRenewer {
                 ? new Refused("the cluster has ended the lease", ErrorCodes.LEASE_EXPIRED, "open another one")
                 : ClientFutures.toClientException(failure);
         List<LeaseState> gone = new ArrayList<>();
-        Map<Lease, LeaseState> users = new HashMap<>();
+        Map<LeaseUser, LeaseState> users = new HashMap<>();
         synchronized (this) {
             long now = System.nanoTime();
             for (LeaseState lease : leases) {
@@ -325,7 +326,7 @@ final class LeaseRenewer {
     }
 
     /** Reads the keys that a user requires or monitors. A read that fails is repeated after the next renewal. */
-    private void checkKeys(Lease user, LeaseState lease, Set<String> existing) {
+    private void checkKeys(LeaseUser user, LeaseState lease, Set<String> existing) {
         for (String key : user.checkedKeys()) {
             CompletableFuture<Boolean> check = existing.contains(key)
                     ? CompletableFuture.completedFuture(true)
@@ -339,7 +340,7 @@ final class LeaseRenewer {
         }
     }
 
-    private void onDeleted(String key, Lease user, LeaseState lease) {
+    private void onDeleted(String key, LeaseUser user, LeaseState lease) {
         synchronized (this) {
             if (!lease.users.remove(user)) {
                 return;
@@ -418,7 +419,7 @@ final class LeaseRenewer {
      * Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL or may block a lock. A lost one is revoked too,
      * because the cluster does not count the time of an outage. Nobody waits for a lost or shared one, unless the client is closed.
      */
-    CompletableFuture<?> release(LeaseState lease, Lease user) {
+    CompletableFuture<?> release(LeaseState lease, LeaseUser user) {
         boolean isAwaited;
         synchronized (this) {
             lease.users.remove(user);
@@ -475,7 +476,7 @@ final class LeaseRenewer {
         return lease.blockedQueues.contains(queue);
     }
 
-    synchronized List<Lease> users(LeaseState lease) {
+    synchronized List<LeaseUser> users(LeaseState lease) {
         return List.copyOf(lease.users);
     }
 

@@ -1,0 +1,255 @@
+package io.raftlite.client.leases;
+
+import io.raftlite.client.Lease;
+import io.raftlite.client.callbacks.Callbacks;
+import io.raftlite.client.keys.StoreRequests;
+import io.raftlite.common.Timer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One user of a lease, with its listeners, keys and places. A shared lease has many users, and each can be closed or lost alone. Programs
+ * see it as a {@link Lease}, which states the guarantees of the methods with the same names. Thread-safe.
+ */
+public final class LeaseUser {
+    private record KeyMonitor(String key, Consumer<Boolean> listener, AtomicBoolean isRunning) {}
+
+    private final LeaseRenewer leases;
+    private final LeaseState state;
+
+    // Guarded by this object.
+    private final Set<Runnable> listeners = new LinkedHashSet<>();
+    private final Set<String> requiredKeys = new LinkedHashSet<>();
+    private final List<KeyMonitor> monitors = new ArrayList<>(0);
+
+    /** The listeners of this lease's places, and whether each place holds its lock. */
+    private final Map<Runnable, Boolean> places = new LinkedHashMap<>();
+
+    /** Exists during the grace at exit. */
+    private @Nullable CompletableFuture<Void> holdsEnded;
+
+    /** The listeners of a loss during the grace that have not returned. They may still be stopping the work, so the exit waits. */
+    private int notifying;
+
+    private boolean isLost;
+    private boolean isClosed;
+
+    LeaseUser(LeaseRenewer leases, LeaseState state) {
+        this.leases = leases;
+        this.state = state;
+    }
+
+    public String id() {
+        return state.id();
+    }
+
+    public Duration ttl() {
+        return state.ttl();
+    }
+
+    public Callbacks callbacks() {
+        return leases.callbacks();
+    }
+
+    /** Like {@link Lease#opened}, for the client's own bookkeeping. */
+    public CompletableFuture<Void> whenOpen() {
+        return state.opened();
+    }
+
+    public boolean isAlive() {
+        synchronized (this) {
+            if (isLost || isClosed) {
+                return false;
+            }
+        }
+        return !state.owner.isClosed() && state.isAlive(System.nanoTime());
+    }
+
+    public void onLost(Runnable listener) {
+        Objects.requireNonNull(listener, "listener");
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            if (!isLost) {
+                listeners.add(listener);
+                return;
+            }
+        }
+        listener.run();
+    }
+
+    public void requireKey(String key) {
+        String valid = StoreRequests.requireKey(key);
+        synchronized (this) {
+            requiredKeys.add(valid);
+        }
+    }
+
+    public synchronized void monitorKey(String key, Consumer<Boolean> listener) {
+        monitors.add(new KeyMonitor(
+                StoreRequests.requireKey(key), Objects.requireNonNull(listener, "listener"), new AtomicBoolean()));
+    }
+
+    synchronized List<String> checkedKeys() {
+        return Stream.concat(requiredKeys.stream(), monitors.stream().map(KeyMonitor::key))
+                .distinct()
+                .toList();
+    }
+
+    synchronized boolean requires(String key) {
+        return requiredKeys.contains(key);
+    }
+
+    synchronized void onChecked(String key, boolean exists) {
+        for (KeyMonitor monitor : monitors) {
+            if (!isClosed && !isLost && monitor.key.equals(key) && !monitor.isRunning.getAndSet(true)) {
+                leases.callbacks().execute(() -> {
+                    Timer.runSafely(() -> monitor.listener.accept(exists));
+                    monitor.isRunning.set(false);
+                });
+            }
+        }
+    }
+
+    public CompletableFuture<?> closeAsync() {
+        synchronized (this) {
+            if (isClosed) {
+                return CompletableFuture.completedFuture(null);
+            }
+            isClosed = true;
+            listeners.clear();
+            checkHolds();
+        }
+        return leases.callbacks().relay(leases.release(state, this));
+    }
+
+    /** Marks the lease as lost, and returns the listeners to notify. */
+    public synchronized List<Runnable> lose() {
+        List<Runnable> toNotify = holdsEnded == null
+                ? List.copyOf(listeners)
+                : listeners.stream().map(this::delayingExit).toList();
+        isLost = true;
+        listeners.clear();
+        checkHolds();
+        return toNotify;
+    }
+
+    private synchronized Runnable delayingExit(Runnable listener) {
+        notifying++;
+        return () -> {
+            try {
+                listener.run();
+            } finally {
+                onNotified();
+            }
+        };
+    }
+
+    private synchronized void onNotified() {
+        notifying--;
+        checkHolds();
+    }
+
+    /** Adds a place, which is known by its listener for the loss. */
+    public void addPlace(Runnable place) {
+        synchronized (this) {
+            places.put(place, false);
+        }
+        onLost(place);
+    }
+
+    public synchronized void removePlace(Runnable place) {
+        listeners.remove(place);
+        places.remove(place);
+        checkHolds();
+    }
+
+    /** Records that a place holds its lock, and returns whether it still has a live lease. After true, the exit gives it the grace. */
+    public boolean hold(Runnable place) {
+        synchronized (this) {
+            if (places.replace(place, true) == null) {
+                return false;
+            }
+        }
+        return isAlive();
+    }
+
+    public synchronized boolean holdsLock() {
+        return !isLost && !isClosed && places.containsValue(true);
+    }
+
+    /**
+     * Begins the grace at exit. If this lease holds no lock, it is lost, and the result is empty. Otherwise only its waiters are lost, and the
+     * result completes when it holds no lock any more.
+     *
+     * @param toNotify gets the listeners of what is lost
+     */
+    public synchronized Optional<CompletableFuture<Void>> beginExit(List<Runnable> toNotify) {
+        if (!holdsLock()) {
+            toNotify.addAll(lose());
+            return Optional.empty();
+        }
+        for (Runnable place : List.copyOf(places.keySet())) {
+            if (places.remove(place, false)) {
+                toNotify.add(place);
+            }
+        }
+        holdsEnded = Objects.requireNonNullElseGet(holdsEnded, CompletableFuture::new);
+        return Optional.of(holdsEnded);
+    }
+
+    /** The future only wakes the thread of the exit, so it may complete under the lock. */
+    private void checkHolds() {
+        if (holdsEnded != null && !holdsLock() && notifying == 0) {
+            holdsEnded.complete(null);
+        }
+    }
+
+    /** Returns whether its client is closed, or the JVM's exit has begun to close it. */
+    public boolean isOwnerClosing() {
+        return state.owner.isClosing();
+    }
+
+    /** Returns whether the lease is lost for all of its users, so that the cluster removes its keys. */
+    public boolean isOver() {
+        return state.isOver(System.nanoTime());
+    }
+
+    /** Counts a place that begins, or that is removed. */
+    public void countPlaces(int change) {
+        leases.countPlaces(state, change);
+    }
+
+    /** Gives the lease no further users, so that it ends after the present ones. */
+    public void stopSharing() {
+        leases.stopSharing(state);
+    }
+
+    /** Records that a place with an unknown token may be in a queue. A shared lease then gets no further users, and the last one revokes it. */
+    public void markBlocking(String queue) {
+        leases.markBlocking(state, queue);
+    }
+
+    /** Returns whether the lease is shared, and {@linkplain #markBlocking may block} a queue. */
+    public boolean isBlocking(String queue) {
+        return leases.isBlocking(state, queue);
+    }
+
+    /** Renews the lease at once, to find out whether the cluster still has it. */
+    public void renewNow() {
+        leases.renewNow(state);
+    }
+}
