@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.batch.NodeQueues;
+import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientSettings;
 import io.raftlite.client.calls.GroupCalls;
 import io.raftlite.client.calls.LeaderCaller;
@@ -37,6 +38,10 @@ public final class Handles implements AutoCloseable {
                 Runnable::run,
                 (took, outcome) -> {});
         group = new GroupCalls(connections, queues, endpoints, settings);
+    }
+
+    public static ClientContext contextOf(RaftClient client) {
+        return client.cluster;
     }
 
     public static GroupCalls groupOf(RaftClient client) {

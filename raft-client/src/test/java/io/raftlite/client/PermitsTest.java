@@ -27,7 +27,8 @@ class PermitsTest {
     private static final String OTHER = "reports/held-by/00000000000000000007";
     private static final Response MOVED = new Response(200, "{\"success\":true,\"results\":[],\"index\":50}");
 
-    private final BlockingQueue<String> events = new LinkedBlockingQueue<>(List.of(WatchTest.begun(7)));
+    private final BlockingQueue<String> events =
+            new LinkedBlockingQueue<>(List.of("data: {\"watch\":1,\"index\":7}\n\n"));
     private final FakeNode node = new FakeNode()
             .on("/api/v1/leases", new Response(200, "{\"lease\":\"x\",\"index\":4}"))
             .on(LOCKS, new Response(200, "{\"held\":true,\"token\":41}"))
@@ -122,9 +123,9 @@ class PermitsTest {
 
         await().atMost(WAIT)
                 .untilAsserted(() -> assertThat(client.coordination().watches())
-                        .extracting("feeds", InstanceOfAssertFactories.list(WatchFeed.class))
+                        .extracting("feeds", InstanceOfAssertFactories.LIST)
                         .singleElement()
-                        .matches(WatchFeed::isClosed));
+                        .hasFieldOrPropertyWithValue("isClosed", true));
     }
 
     @Test

@@ -126,19 +126,19 @@ final class ClientMutants {
                         QUEUES),
                 fault(
                         "the progress of a stream moves a watch that the node has not added yet",
-                        "client/WatchStream.java",
+                        "client/watches/WatchStream.java",
                         "feed == null || unconfirmed.contains(number)",
                         "feed == null",
                         WATCHES),
                 fault(
                         "a change that the first read has seen is reported again",
-                        "client/WatchedKeys.java",
+                        "client/watches/WatchedKeys.java",
                         "last.version >= index",
                         "last.version > index",
                         WATCHES),
                 fault(
                         "the read after a gap reports no deletions",
-                        "client/WatchedKeys.java",
+                        "client/watches/WatchedKeys.java",
                         "known.keySet().stream()",
                         "found.keySet().stream()",
                         WATCHES),

@@ -1,6 +1,8 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.KeyChange;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.callbacks.Callbacks;
@@ -70,7 +72,7 @@ final class WatchFeed {
     private final WatchedKeys keys;
     private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
     private final ClientContext cluster;
-    private final List<Watch> watches = new CopyOnWriteArrayList<>();
+    private final List<WatchDelivery> watches = new CopyOnWriteArrayList<>();
 
     private volatile boolean isClosed;
     private final WatchStreams streams;
@@ -82,7 +84,7 @@ final class WatchFeed {
     private boolean isDraining;
 
     private volatile @Nullable WatchStream stream;
-    private volatile Watch.@Nullable Update latest;
+    private volatile WatchDelivery.@Nullable Update latest;
     private volatile RaftClientException reason =
             new Unavailable("no node has responded", ClientCodes.UNREACHABLE, Advice.SEE_STATUS);
 
@@ -129,16 +131,16 @@ final class WatchFeed {
     }
 
     /** Adds a watch, which sees all changes from now on. Returns false if this stream has ended. */
-    boolean add(Watch watch) {
+    boolean add(WatchDelivery watch) {
         synchronized (watches) {
             if (isClosed) {
                 return false;
             }
             watches.add(watch);
         }
-        Watch.Update begun = latest;
+        WatchDelivery.Update begun = latest;
         if (begun != null) {
-            watch.take(new Watch.Update(List.of(), begun.position(), begun.confirmedNanos()));
+            watch.take(new WatchDelivery.Update(List.of(), begun.position(), begun.confirmedNanos()));
             callbacks().execute(watch::deliver);
         }
         return true;
@@ -148,7 +150,7 @@ final class WatchFeed {
         return cluster.callbacks();
     }
 
-    void remove(Watch watch) {
+    void remove(WatchDelivery watch) {
         synchronized (watches) {
             watches.remove(watch);
             if (watches.isEmpty()) {
@@ -471,15 +473,16 @@ final class WatchFeed {
             // A new cluster has no name until its members have met, and the stream may have begun before.
             incarnation = cluster.leader().incarnation();
         }
-        Watch.Update update = new Watch.Update(changes, new WatchPosition(position, incarnation), confirmedNanos);
+        WatchDelivery.Update update =
+                new WatchDelivery.Update(changes, new WatchPosition(position, incarnation), confirmedNanos);
         // Set before delivery, so that a watch added now either begins at this update or receives it below.
         latest = update;
-        List<Watch> all = List.copyOf(watches);
+        List<WatchDelivery> all = List.copyOf(watches);
         all.forEach(watch -> watch.take(update));
         if (keys.hasTooMany() && !isShared) {
             // The feed waits for the listener, or the last change of every key would pile up here.
             isSlow = true;
-            all.forEach(Watch::deliver);
+            all.forEach(WatchDelivery::deliver);
             return true;
         }
         long begunNanos = System.nanoTime();

@@ -1,10 +1,14 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.text.ClientCodes;
 import java.time.Duration;
 import java.util.List;
@@ -29,8 +33,8 @@ class WatchStreamTest {
             new FakeNode().streaming(SUBSCRIPTIONS, List.of(first, second)).on(CHANGES, CHANGED);
     private final RaftClient client = FakeNode.connect(node.url());
     private final WatchStreams streams =
-            new WatchStreams(client.cluster.leader().group().own());
-    private final Watch ofA = watch("a");
+            new WatchStreams(Handles.groupOf(client).own());
+    private final WatchDelivery ofA = watch("a");
 
     @BeforeEach
     void begin() {
@@ -46,9 +50,10 @@ class WatchStreamTest {
     }
 
     /** Subscribes to a key after index 5, without reading it or waiting for the node. */
-    private Watch watch(String key) {
-        WatchFeed feed = new WatchFeed(new KeyRange(false, key), WatchPosition.parse("5"), client.cluster, streams, 0);
-        Watch watch = new Watch(feed, change -> {});
+    private WatchDelivery watch(String key) {
+        WatchFeed feed = new WatchFeed(
+                new KeyRange(false, key), WatchPosition.parse("5"), Handles.contextOf(client), streams, 0);
+        WatchDelivery watch = new WatchDelivery(feed, change -> {});
         feed.add(watch);
         feed.subscribe();
         return watch;
@@ -134,7 +139,7 @@ class WatchStreamTest {
 
     @Test
     void a_watch_that_the_node_refuses_fails_alone() {
-        Watch refused = watch("b");
+        WatchDelivery refused = watch("b");
 
         refuse(2, 403, "forbidden");
         send(first, "{'index':8}");
@@ -148,7 +153,7 @@ class WatchStreamTest {
 
     @Test
     void a_watch_for_which_the_node_has_no_room_gets_another_stream_and_the_others_stay() {
-        Watch late = watch("b");
+        WatchDelivery late = watch("b");
 
         refuse(2, 503, "overloaded");
         send(second, "{'watch':1,'index':8}");

@@ -1,5 +1,7 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
+import io.raftlite.client.KeyChange;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
@@ -17,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Begins watches. All watches of one range that begin now share a feed. */
-final class WatchRegistry {
+public final class WatchRegistry {
     private static final Logger logger = LoggerFactory.getLogger(WatchRegistry.class);
 
     /** Bounds what one client can make its node keep and compare. */
@@ -33,14 +35,19 @@ final class WatchRegistry {
     private final Map<KeyRange, WatchFeed> shared = new HashMap<>();
 
     /** @param maxKnownBytes the memory in which each feed remembers its keys; with 0, no key is read */
-    WatchRegistry(ClientContext cluster, WatchStreams streams, Runnable findGroup, long maxKnownBytes) {
+    public WatchRegistry(ClientContext cluster, WatchStreams streams, Runnable findGroup, long maxKnownBytes) {
         this.streams = streams;
         this.findGroup = findGroup;
         this.maxKnownBytes = maxKnownBytes;
         this.cluster = cluster;
     }
 
-    Watch begin(KeyRange range, long after, Consumer<KeyChange> listener) {
+    /** Begins a watch from now on. Like the other two forms, it blocks until the watch has begun. */
+    public WatchDelivery begin(KeyRange range, Consumer<KeyChange> listener) {
+        return begin(range, WatchFeed.NOW, listener);
+    }
+
+    public WatchDelivery begin(KeyRange range, long after, Consumer<KeyChange> listener) {
         if (after < WatchFeed.NOW) {
             throw new IllegalArgumentException("the index " + after + " is negative");
         }
@@ -50,16 +57,16 @@ final class WatchRegistry {
                 listener);
     }
 
-    Watch begin(KeyRange range, String position, Consumer<KeyChange> listener) {
+    public WatchDelivery begin(KeyRange range, String position, Consumer<KeyChange> listener) {
         WatchPosition after = WatchPosition.parse(position);
         return after.incarnation().isKnown() ? begin(range, after, listener) : begin(range, after.index(), listener);
     }
 
-    private Watch begin(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
+    private WatchDelivery begin(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
         Objects.requireNonNull(listener, "listener");
         cluster.requireOpen();
         findGroup.run();
-        Watch watch = add(range, after, listener);
+        WatchDelivery watch = add(range, after, listener);
         try {
             if (!ClientFutures.await(
                     Timer.OF_CLIENTS.within(cluster.timeout(), watch.feed().responded(), false))) {
@@ -75,7 +82,7 @@ final class WatchRegistry {
     }
 
     /** Returns when the watch has begun, or after the warning. */
-    private void warnIfBlocked(Watch watch) {
+    private void warnIfBlocked(WatchDelivery watch) {
         CompletableFuture<Boolean> begun = watch.begun().thenApply(done -> true);
         while (!ClientFutures.await(Timer.OF_CLIENTS.within(cluster.timeout(), begun, false))) {
             if (watch.isBlockedFor(cluster.timeout().dividedBy(2))) {
@@ -89,10 +96,10 @@ final class WatchRegistry {
         }
     }
 
-    private synchronized Watch add(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
+    private synchronized WatchDelivery add(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
         WatchFeed known = after.index() == WatchFeed.NOW ? shared.get(range) : null;
         if (known != null) {
-            Watch watch = new Watch(known, listener);
+            WatchDelivery watch = new WatchDelivery(known, listener);
             if (known.add(watch)) {
                 return watch;
             }
@@ -110,7 +117,7 @@ final class WatchRegistry {
         if (after.index() == WatchFeed.NOW) {
             shared.put(range, feed);
         }
-        Watch watch = new Watch(feed, listener);
+        WatchDelivery watch = new WatchDelivery(feed, listener);
         feed.add(watch);
         feed.post(WatchFeed::subscribe);
         return watch;

@@ -1,11 +1,14 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.KeyChange;
+import io.raftlite.client.KeyPage;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.keys.StoreValues;
 import io.raftlite.client.text.Json;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -111,7 +114,7 @@ final class WatchedKeys {
                 // What has changed after the bound comes in the stream.
                 if (range.contains(item.key()) && (knowsAll || item.version() <= bound)) {
                     Known last = known.get(item.key());
-                    KeyChange change = item.asChange();
+                    KeyChange change = changeOf(item);
                     Known now = Known.of(change);
                     if (!hasTooMany) {
                         found.put(item.key(), now);
@@ -141,6 +144,11 @@ final class WatchedKeys {
         knownBytes = foundBytes;
         hasBegun = true;
         return true;
+    }
+
+    private static KeyChange changeOf(KeyPage.Item item) {
+        String value = item.isBinary() ? Base64.getEncoder().encodeToString(item.bytes()) : item.value();
+        return new KeyChange(item.key(), Optional.of(value), item.version(), item.isBinary());
     }
 
     private static int bytes(String key) {

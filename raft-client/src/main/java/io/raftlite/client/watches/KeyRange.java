@@ -1,6 +1,7 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.Json;
@@ -11,13 +12,13 @@ import io.raftlite.protocol.ErrorCodes;
  *
  * @param text a key, or the prefix of keys
  */
-record KeyRange(boolean isPrefix, String text) {
+public record KeyRange(boolean isPrefix, String text) {
     private static final long MAX_INDEX = (1L << 53) - 1;
 
     /** The keys are read with a URL, which cannot be longer. */
     private static final int MAX_CHARACTERS = 16 << 10;
 
-    KeyRange {
+    public KeyRange {
         if (isPrefix) {
             StoreRequests.requireText("prefix", text);
         } else {

@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;

@@ -1,8 +1,11 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.FakeNode;
+import io.raftlite.client.Handles;
+import io.raftlite.client.RaftClient;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -13,7 +16,7 @@ class WatchStreamsTest {
     private final FakeNode node = new FakeNode().silentFor("/api/v1/subscriptions");
     private final RaftClient client = FakeNode.connect(node.url());
     private final WatchStreams streams =
-            new WatchStreams(client.cluster.leader().group().own());
+            new WatchStreams(Handles.groupOf(client).own());
 
     @AfterEach
     void close() {
@@ -22,7 +25,8 @@ class WatchStreamsTest {
     }
 
     private WatchFeed feed() {
-        return new WatchFeed(new KeyRange(false, "k"), WatchPosition.parse("0"), client.cluster, streams, 1_000);
+        return new WatchFeed(
+                new KeyRange(false, "k"), WatchPosition.parse("0"), Handles.contextOf(client), streams, 1_000);
     }
 
     private WatchStream subscribe(WatchFeed feed) {
@@ -43,7 +47,8 @@ class WatchStreamsTest {
 
     @Test
     void a_feed_refuses_events_while_its_inbox_is_full_and_takes_them_again_afterwards() {
-        WatchFeed feed = new WatchFeed(new KeyRange(false, "k"), WatchPosition.parse("5"), client.cluster, streams, 0);
+        WatchFeed feed = new WatchFeed(
+                new KeyRange(false, "k"), WatchPosition.parse("5"), Handles.contextOf(client), streams, 0);
         assertThat(feed.offer(new WatchFeed.Event(6, List.of(), "", 2 << 20))).isTrue();
 
         assertThat(feed.offer(new WatchFeed.Event(7, List.of(), "", 1))).isFalse();

@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.calls.NodeOrder;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps all watches of a group on one {@link WatchStream}, whichever handle has begun them. A stream that works is given up only after its
  * successor has begun, because a full node would not admit it again. Thread-safe.
  */
-final class WatchStreams {
+public final class WatchStreams {
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int REVIEW_SLOT_MILLIS = 200;
 
@@ -43,7 +43,7 @@ final class WatchStreams {
     /** The reviews in a row that have found the stream at another node than the favourite. */
     private int misplacedReviews;
 
-    WatchStreams(LeaderCaller leader) {
+    public WatchStreams(LeaderCaller leader) {
         this.leader = leader;
         this.order = leader.order();
         this.nodes = new WatchNodes(leader, leader.connections().timeout().dividedBy(3));

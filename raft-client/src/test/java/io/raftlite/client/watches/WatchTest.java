@@ -1,14 +1,20 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
+import io.raftlite.client.KeyChange;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.Watch;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.common.Timer;
 import java.net.URI;
@@ -44,7 +50,7 @@ class WatchTest {
         node.close();
     }
 
-    static String begun(long index) {
+    private static String begun(long index) {
         return "data: {\"watch\":1,\"index\":" + index + "}\n\n";
     }
 
@@ -375,7 +381,7 @@ class WatchTest {
 
     @Test
     void a_listener_that_is_a_little_behind_is_reported_every_change_however_many_it_has_had() {
-        Watch watch = new Watch(null, notified::add, 10_000);
+        WatchDelivery watch = new WatchDelivery(null, notified::add, 10_000);
         for (long index = 1; index < 100; index += 2) {
             watch.take(update(change("a", "1", index)));
             watch.take(update(change("a", "2", index + 1)));
@@ -387,11 +393,11 @@ class WatchTest {
 
     @Test
     void one_update_that_exceeds_all_limits_does_not_end_a_watch() {
-        Watch watch = new Watch(null, notified::add, 10_000);
+        WatchDelivery watch = new WatchDelivery(null, notified::add, 10_000);
         List<KeyChange> changes =
                 IntStream.range(0, 20_000).mapToObj(i -> gone("key" + i, 7)).toList();
 
-        watch.take(new Watch.Update(changes, new WatchPosition(7, new KnownIncarnation()), 0));
+        watch.take(new WatchDelivery.Update(changes, new WatchPosition(7, new KnownIncarnation()), 0));
         watch.deliver();
 
         assertThat(notified).hasSameSizeAs(changes);
@@ -399,7 +405,7 @@ class WatchTest {
 
     @Test
     void waiting_for_an_index_ends_when_it_is_reached_or_the_time_is_over() {
-        Watch watch = new Watch(null, notified::add);
+        WatchDelivery watch = new WatchDelivery(null, notified::add);
         watch.take(update(change("a", "1", 7)));
         watch.deliver();
 
@@ -412,10 +418,10 @@ class WatchTest {
 
     @Test
     void a_listener_that_is_far_behind_is_reported_the_last_change_of_each_key() {
-        Watch watch = new Watch(null, notified::add);
+        WatchDelivery watch = new WatchDelivery(null, notified::add);
         long last = 20_000;
         for (long index = 1; index <= last; index++) {
-            watch.take(new Watch.Update(
+            watch.take(new WatchDelivery.Update(
                     List.of(change("key" + index % 3, "" + index, index)),
                     new WatchPosition(index, new KnownIncarnation()),
                     0));
@@ -430,7 +436,7 @@ class WatchTest {
 
     @Test
     void a_listener_that_is_behind_by_a_few_large_values_is_reported_the_last_ones() {
-        Watch watch = new Watch(null, notified::add);
+        WatchDelivery watch = new WatchDelivery(null, notified::add);
         String large = "x".repeat(1 << 20);
         for (long index = 1; index <= 100; index++) {
             watch.take(update(change("a", large, index)));
@@ -443,8 +449,7 @@ class WatchTest {
 
     @Test
     void a_watch_fails_if_the_last_changes_of_its_keys_do_not_fit() {
-        node.on(KEYS, keys()).on(WATCH, stream(begun(5)), NO_RESPONSE);
-        Watch watch = new Watch(client.watchPrefix("", change -> {}).feed(), notified::add, 10_000);
+        WatchDelivery watch = new WatchDelivery(feed(), notified::add, 10_000);
         for (long index = 1; index <= 100; index++) {
             watch.take(update(gone("key" + index, index)));
         }
@@ -458,13 +463,8 @@ class WatchTest {
 
     @Test
     void a_watch_that_fails_for_its_slow_listener_ends_its_feed() {
-        WatchFeed feed = new WatchFeed(
-                new KeyRange(true, ""),
-                WatchPosition.parse("0"),
-                client.cluster,
-                new WatchStreams(client.cluster.leader().group().own()),
-                0);
-        Watch watch = new Watch(feed, notified::add, 1);
+        WatchFeed feed = feed();
+        WatchDelivery watch = new WatchDelivery(feed, notified::add, 1);
         feed.add(watch);
         watch.take(update(gone("a", 1)));
         watch.take(update(gone("b", 2)));
@@ -474,13 +474,23 @@ class WatchTest {
         assertThat(feed.isClosed()).isTrue();
     }
 
-    private static Watch.Update update(KeyChange change) {
-        return new Watch.Update(List.of(change), new WatchPosition(change.index(), new KnownIncarnation()), 0);
+    private WatchFeed feed() {
+        return new WatchFeed(
+                new KeyRange(true, ""),
+                WatchPosition.parse("0"),
+                Handles.contextOf(client),
+                new WatchStreams(Handles.groupOf(client).own()),
+                0);
+    }
+
+    private static WatchDelivery.Update update(KeyChange change) {
+        return new WatchDelivery.Update(List.of(change), new WatchPosition(change.index(), new KnownIncarnation()), 0);
     }
 
     @Test
     void an_interrupt_flag_that_a_listener_leaves_set_is_cleared() {
-        Watch watch = new Watch(null, change -> Thread.currentThread().interrupt());
+        WatchDelivery watch =
+                new WatchDelivery(null, change -> Thread.currentThread().interrupt());
 
         watch.deliver(gone("a", 1));
 
@@ -500,7 +510,7 @@ class WatchTest {
         client.watch("a", notified::add);
 
         assertThat(next(1)).containsExactly(change("a", "x", 7));
-        assertThat(client.cluster.endpoints().lastRefusal(Duration.ofHours(1)))
+        assertThat(Handles.contextOf(client).endpoints().lastRefusal(Duration.ofHours(1)))
                 .hasValueSatisfying(problem -> assertThat(problem.code()).isEqualTo("unauthorized"));
     }
 
@@ -544,9 +554,9 @@ class WatchTest {
                         stream(begun(5), event(6, set("b", "2")), event(7, set("d", "2")), event(8, deleted("a"))),
                         GONE);
 
-        Watch watch = new WatchRegistry(
-                        client.cluster,
-                        new WatchStreams(client.cluster.leader().group().own()),
+        WatchDelivery watch = new WatchRegistry(
+                        Handles.contextOf(client),
+                        new WatchStreams(Handles.groupOf(client).own()),
                         () -> {},
                         1)
                 .begin(new KeyRange(true, ""), 0, notified::add);
@@ -565,12 +575,12 @@ class WatchTest {
     void a_watch_fails_at_a_gap_after_which_there_are_too_many_keys() {
         node.on(KEYS, keys("a 1 3"), keys("b 1 80", "c 1 81")).on(WATCH, stream(begun(5)), GONE, stream(begun(90)));
 
-        Watch watch = new WatchRegistry(
-                        client.cluster,
-                        new WatchStreams(client.cluster.leader().group().own()),
+        WatchDelivery watch = new WatchRegistry(
+                        Handles.contextOf(client),
+                        new WatchStreams(Handles.groupOf(client).own()),
                         () -> {},
                         200)
-                .begin(new KeyRange(true, ""), WatchFeed.NOW, notified::add);
+                .begin(new KeyRange(true, ""), notified::add);
 
         assertThat(watch.failure().join().code()).isEqualTo("history-gone");
         assertThat(watch.index()).isEqualTo(5);

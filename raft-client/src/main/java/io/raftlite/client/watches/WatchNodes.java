@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.watches;
 
 import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.calls.NodeOrder;
