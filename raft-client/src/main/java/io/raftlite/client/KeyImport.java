@@ -2,6 +2,9 @@ package io.raftlite.client;
 
 import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.admin.BadPathException;
+import io.raftlite.client.http.ProgressListener;
+import io.raftlite.client.imports.ImportRun;
+import io.raftlite.client.imports.ReportingInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -75,7 +78,7 @@ public final class KeyImport {
     private final ImportRun.Options options;
 
     KeyImport(RaftClient client) {
-        this(client, new ImportRun.Options(false, false, step -> {}, note -> {}));
+        this(client, new ImportRun.Options(false, false, ProgressListener.NONE, note -> {}));
     }
 
     private KeyImport(RaftClient client, ImportRun.Options options) {
@@ -101,8 +104,9 @@ public final class KeyImport {
     /** Returns an import that reports its progress, on the thread that runs it. */
     public KeyImport reportingTo(Consumer<Progress> listener) {
         Objects.requireNonNull(listener, "listener");
+        ProgressListener progress = (step, bytes, totalBytes) -> listener.accept(new Progress(step, bytes, totalBytes));
         return new KeyImport(
-                client, new ImportRun.Options(options.overwrites(), options.isDryRun(), listener, options.notes()));
+                client, new ImportRun.Options(options.overwrites(), options.isDryRun(), progress, options.notes()));
     }
 
     /**
@@ -135,7 +139,7 @@ public final class KeyImport {
             }
         }
         try (FileChannel input = FileChannel.open(file)) {
-            return new ImportRun(client, options, input, file.toString()).run();
+            return run(input, file.toString());
         }
     }
 
@@ -155,9 +159,13 @@ public final class KeyImport {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE)) {
-            new ReportingInput(stream, bytes -> options.progress().accept(new Progress("reading " + name, bytes, 0)))
+            new ReportingInput(stream, bytes -> options.progress().report("reading " + name, bytes, 0))
                     .transferTo(Channels.newOutputStream(copy));
-            return new ImportRun(client, options, copy, name).run();
+            return run(copy, name);
         }
+    }
+
+    private Result run(FileChannel file, String name) throws IOException {
+        return new ImportRun(client, client.cluster, client.adminRequests(), options, file, name).run();
     }
 }

@@ -1,16 +1,16 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
 
 /** Reports how many bytes of a stream have been read. Closing it leaves that stream open. */
-final class ReportingInput extends InputStream {
+public final class ReportingInput extends InputStream {
     private final InputStream in;
     private final LongConsumer listener;
     private long bytes;
 
-    ReportingInput(InputStream in, LongConsumer listener) {
+    public ReportingInput(InputStream in, LongConsumer listener) {
         this.in = in;
         this.listener = listener;
     }

@@ -1,6 +1,5 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
-import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.MemoryFootprint;
 import java.util.BitSet;

@@ -1,5 +1,6 @@
-package io.raftlite.client.admin;
+package io.raftlite.client.imports;
 
+import io.raftlite.client.admin.BadPathException;
 import io.raftlite.tls.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,15 +1,18 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
-import io.raftlite.client.ClusterAdmin.Progress;
+import io.raftlite.client.KeyImport;
 import io.raftlite.client.KeyImport.Reason;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.Transaction;
+import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.BadPathException;
-import io.raftlite.client.admin.ImportEntry;
-import io.raftlite.client.admin.ImportReader;
-import io.raftlite.client.admin.ImportSource;
+import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.client.http.ProgressListener;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import java.io.IOException;
@@ -21,11 +24,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One import. It reads its file several times instead of holding it, and writes only after all checks. */
-final class ImportRun {
+public final class ImportRun {
     /** The limit of a command, less the kind and the two counts of a transaction. */
     private static final int MAX_ENTRY_BYTES = (1 << 20) - 9;
 
-    record Options(boolean overwrites, boolean isDryRun, Consumer<Progress> progress, Consumer<String> notes) {}
+    public record Options(boolean overwrites, boolean isDryRun, ProgressListener progress, Consumer<String> notes) {}
 
     /** Receives the entries that the store can take. */
     interface Target {
@@ -36,6 +39,8 @@ final class ImportRun {
     }
 
     private final RaftClient client;
+    private final ClientContext cluster;
+    private final AdminRequests admin;
     private final Options options;
     private final FileChannel file;
     private final String name;
@@ -45,16 +50,24 @@ final class ImportRun {
     private boolean hasNotedRights;
     private ImportGrowth.Size size = ImportGrowth.Size.ZERO;
 
-    ImportRun(RaftClient client, Options options, FileChannel file, String name) {
+    public ImportRun(
+            RaftClient client,
+            ClientContext cluster,
+            AdminRequests admin,
+            Options options,
+            FileChannel file,
+            String name) {
         this.client = client;
+        this.cluster = cluster;
+        this.admin = admin;
         this.options = options;
         this.file = file;
         this.name = name;
         this.tally = new ImportTally(options.overwrites);
     }
 
-    KeyImport.Result run() throws IOException {
-        client.cluster.requireOpen();
+    public KeyImport.Result run() throws IOException {
+        cluster.requireOpen();
         ImportSource source = read("checking " + name, this::check);
         if (options.isDryRun && !source.format().isEmpty()) {
             options.notes.accept(name + " has the format of " + source.format()
@@ -75,7 +88,7 @@ final class ImportRun {
     }
 
     private void checkAgainstStore(boolean mayEmptyValues) throws IOException {
-        ImportLimits limits = new ImportLimits(client);
+        ImportLimits limits = new ImportLimits(client, cluster, admin);
         if (!limits.mayWriteAll()) {
             readImportable("checking the rights", entry -> checkRights(limits, entry.key()));
         }
@@ -120,7 +133,7 @@ final class ImportRun {
         return ImportReader.read(
                 new ReportingInput(
                         Channels.newInputStream(file.position(0)),
-                        bytes -> options.progress.accept(new Progress(step, bytes, sizeBytes))),
+                        bytes -> options.progress.report(step, bytes, sizeBytes)),
                 name,
                 sink);
     }

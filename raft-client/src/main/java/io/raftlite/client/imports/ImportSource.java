@@ -1,4 +1,4 @@
-package io.raftlite.client.admin;
+package io.raftlite.client.imports;
 
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.protocol.Content;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /** What the entries of a file show together about how it was made. {@link ImportReader} collects it. */
-public final class ImportSource {
+final class ImportSource {
     private final Set<String> formats = new LinkedHashSet<>();
 
     /** The first two of Consul. */
@@ -49,17 +49,17 @@ public final class ImportSource {
     }
 
     /** Names the programs in whose formats the keys are. */
-    public String format() {
+    String format() {
         return String.join(" and ", formats);
     }
 
     /** Returns whether the file may be from {@code etcdctl --keys-only}. Keys with empty values look the same. */
-    public boolean looksKeysOnly() {
+    boolean looksKeysOnly() {
         return etcdKeys > 0 && !hasEtcdValue;
     }
 
     /** Returns what the user may not expect of this file. */
-    public List<String> notes() {
+    List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (looksKeysOnly()) {
             notes.add(

@@ -1,8 +1,8 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
+import io.raftlite.client.KeyImport;
 import io.raftlite.client.KeyImport.Omission;
 import io.raftlite.client.KeyImport.Reason;
-import io.raftlite.client.admin.ImportEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

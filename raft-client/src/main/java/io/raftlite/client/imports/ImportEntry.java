@@ -1,4 +1,4 @@
-package io.raftlite.client.admin;
+package io.raftlite.client.imports;
 
 import io.raftlite.client.text.Keys;
 import io.raftlite.protocol.Content;
@@ -14,22 +14,22 @@ import java.util.Optional;
  * @param isLeased whether it belongs to the lease of a client
  * @param hasFlags whether Consul has stored a number other than 0 beside the value
  */
-public record ImportEntry(Content name, Content value, Optional<Duration> ttl, boolean isLeased, boolean hasFlags) {
+record ImportEntry(Content name, Content value, Optional<Duration> ttl, boolean isLeased, boolean hasFlags) {
     /** The lengths, codes, version, lease and TTL of one condition and one step, as a transaction has them in the log. */
     private static final int FIELD_BYTES = 40;
 
     /** Returns the key; a binary one in base64. */
-    public String key() {
+    String key() {
         return name.toString();
     }
 
     /** Returns what the entry adds to a transaction that sets its key if that is absent. */
-    public int sizeBytes() {
+    int sizeBytes() {
         return FIELD_BYTES + 2 * key().getBytes(StandardCharsets.UTF_8).length + value.bytes().length;
     }
 
     /** Returns whether only a store of version 4 can hold the entry. */
-    public boolean needsRise() {
+    boolean needsRise() {
         return value.isBinary() || !Keys.isPlain(key());
     }
 }

@@ -1,14 +1,17 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.raftlite.client.ImportGrowth.Size;
+import io.raftlite.client.KeyPage;
+import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.StatusCollector;
+import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.imports.ImportGrowth.Size;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
@@ -35,12 +38,12 @@ final class ImportLimits {
     private final boolean isFull;
 
     /** Asks the cluster. */
-    ImportLimits(RaftClient client) {
+    ImportLimits(RaftClient client, ClientContext cluster, AdminRequests admin) {
         this.client = client;
-        JsonObject rights = rights(client.adminRequests());
+        JsonObject rights = rights(admin);
         this.readable = prefixes(rights, "read");
         this.writable = prefixes(rights, "write");
-        List<StatusResponse> voters = voters(client);
+        List<StatusResponse> voters = voters(cluster, admin);
         // A follower may not have applied a delete that made room for this import.
         Optional<StatusResponse.Store> ofLeader = voters.stream()
                 .filter(node -> node.role().equals("leader"))
@@ -55,9 +58,9 @@ final class ImportLimits {
                 .orElse(Long.MAX_VALUE);
     }
 
-    private static JsonObject rights(AdminRequests cluster) {
+    private static JsonObject rights(AdminRequests admin) {
         try {
-            return cluster.call(ClientRequest.get(ApiRoute.RIGHTS));
+            return admin.call(ClientRequest.get(ApiRoute.RIGHTS));
         } catch (Refused refused) {
             // A proxy may not pass this route.
             if (refused.code().equals(ErrorCodes.NO_SUCH_PATH) || refused.code().equals(ClientCodes.NO_NODE)) {
@@ -80,11 +83,10 @@ final class ImportLimits {
                 .toList();
     }
 
-    private static List<StatusResponse> voters(RaftClient client) {
-        List<CompletableFuture<StatusResponse>> nodes =
-                NodeStatuses.reachable(StatusCollector.status(client.adminRequests())).stream()
-                        .map(node -> client.cluster.status(node.url()))
-                        .toList();
+    private static List<StatusResponse> voters(ClientContext cluster, AdminRequests admin) {
+        List<CompletableFuture<StatusResponse>> nodes = NodeStatuses.reachable(StatusCollector.status(admin)).stream()
+                .map(node -> cluster.status(node.url()))
+                .toList();
         return nodes.stream()
                 .map(ClientFutures::await)
                 .filter(node -> node.members().stream()

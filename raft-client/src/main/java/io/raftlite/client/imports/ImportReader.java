@@ -1,8 +1,9 @@
-package io.raftlite.client.admin;
+package io.raftlite.client.imports;
 
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
+import io.raftlite.client.admin.BadPathException;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
 import io.raftlite.protocol.StoreTransaction;
@@ -27,7 +28,7 @@ import java.util.regex.Pattern;
  *   [{"key":"a","flags":0,"value":"MQ=="}]                                  consul kv export
  * </pre>
  */
-public final class ImportReader {
+final class ImportReader {
     static final String FORMATS = "give the output of raft-client export --prefix P, of etcdctl get --prefix P -w json,"
             + " or of consul kv export";
 
@@ -77,7 +78,7 @@ public final class ImportReader {
      * @param name what errors call the stream
      * @throws BadPathException with the line and the cause, if it is incomplete or has none of the formats
      */
-    public static ImportSource read(InputStream in, String name, Consumer<ImportEntry> sink) throws IOException {
+    static ImportSource read(InputStream in, String name, Consumer<ImportEntry> sink) throws IOException {
         ImportReader reader = new ImportReader(new JsonReader(new JsonSequence(in, name)), name, sink);
         try {
             reader.readAll();

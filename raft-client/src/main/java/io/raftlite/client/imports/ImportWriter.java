@@ -1,7 +1,10 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.client.Transaction;
+import io.raftlite.client.TransactionResult;
 import io.raftlite.client.TransactionResult.KeyState;
-import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.common.TransferWindow;

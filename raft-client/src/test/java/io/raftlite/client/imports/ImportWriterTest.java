@@ -1,4 +1,4 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
-import io.raftlite.client.admin.ImportEntry;
+import io.raftlite.client.KeyImport;
+import io.raftlite.client.RaftClient;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.Content;
 import java.time.Duration;

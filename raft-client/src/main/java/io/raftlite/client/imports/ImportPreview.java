@@ -1,6 +1,8 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
-import io.raftlite.client.admin.ImportEntry;
+import io.raftlite.client.KeyPage;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.protocol.ErrorCodes;
 import java.util.ArrayList;

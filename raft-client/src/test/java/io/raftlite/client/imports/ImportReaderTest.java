@@ -1,10 +1,11 @@
-package io.raftlite.client.admin;
+package io.raftlite.client.imports;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.client.admin.BadPathException;
 import io.raftlite.protocol.Content;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,10 +1,13 @@
-package io.raftlite.client;
+package io.raftlite.client.imports;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.KeyImport;
+import io.raftlite.client.RaftClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
