@@ -17,6 +17,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.Watch;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.common.Timer;
+import io.raftlite.protocol.Content;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -534,6 +535,16 @@ class WatchTest {
             // Only a stall before the listener may use up the timeout.
             assertThat(hasBlocked).as(late.toString()).isNotDone();
         }
+    }
+
+    @Test
+    void the_first_read_reports_a_binary_value() {
+        String page = keys("a /wA= 3").body().replace(Content.TEXT_FIELD, Content.BASE64_FIELD);
+        node.on(KEYS, new Response(200, page)).on(WATCH, stream(begun(5)), NO_RESPONSE);
+
+        client.watchPrefix("", 0, notified::add);
+
+        assertThat(notified).containsExactly(new KeyChange("a", Optional.of("/wA="), 3, true));
     }
 
     @Test
