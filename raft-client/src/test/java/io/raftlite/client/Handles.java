@@ -54,7 +54,7 @@ public final class Handles implements AutoCloseable {
     }
 
     /** Does what the exit of the JVM does after {@link RaftClient#closeAtExit}. */
-    public static void exit(RaftClient client, Optional<Duration> grace) {
+    public static void exit(RaftClient client, Duration grace) {
         client.end(grace);
     }
 

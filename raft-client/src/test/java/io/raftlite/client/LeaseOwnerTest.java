@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.recipes.Lock;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,7 @@ class LeaseOwnerTest {
 
     @AfterEach
     void close() {
-        client.close();
+        client.closeNow();
         node.close();
     }
 
@@ -65,7 +64,7 @@ class LeaseOwnerTest {
         earlier.close();
         Lease passed = open(client.group("jobs"));
 
-        first.end(Optional.empty());
+        first.end(Duration.ZERO);
 
         assertThat(passed.id()).isEqualTo(earlier.id());
         assertThat(passed.isAlive()).isTrue();
@@ -101,7 +100,7 @@ class LeaseOwnerTest {
 
     @Test
     void a_client_opens_no_lease_once_the_exit_has_begun() {
-        client.end(Optional.empty());
+        client.end(Duration.ZERO);
 
         assertThatThrownBy(() -> client.lease(TTL)).hasMessageContaining("closed");
     }
@@ -123,7 +122,7 @@ class LeaseOwnerTest {
         Lease released = open(client.group("jobs"));
         released.close();
 
-        client.end(Optional.empty());
+        client.end(Duration.ZERO);
 
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(node.received(LEASES + "/"))

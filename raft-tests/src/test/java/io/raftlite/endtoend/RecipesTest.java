@@ -361,7 +361,7 @@ class RecipesTest {
 
     @Test
     @Tag("long")
-    void after_sigterm_others_lock_and_lead_at_once(@TempDir Path directory) throws Exception {
+    void after_sigterm_others_lock_and_lead_once_the_work_has_ended(@TempDir Path directory) throws Exception {
         JavaPrograms programs = JavaPrograms.compile(List.of("""
                 import io.raftlite.client.*;
                 import io.raftlite.client.recipes.*;
@@ -372,10 +372,11 @@ class RecipesTest {
                         Duration day = Duration.ofDays(1);
                         RaftClient client = RaftClient.connect(nodes);
                         client.closeAtExit();
-                        Lock lock = Lock.acquire(client, "one", day, day);
                         new LeaderElection(client, "leader", "first", token -> {
-                            System.out.println("holds");
-                            Thread.sleep(Long.MAX_VALUE);
+                            try (Lock lock = Lock.acquire(client, "one", day, day)) {
+                                System.out.println("holds");
+                                Thread.sleep(Long.MAX_VALUE);
+                            }
                         }, day);
                         Thread.currentThread().join();
                     }

@@ -6,7 +6,6 @@ import io.raftlite.client.calls.LeaderCaller;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -64,10 +63,9 @@ public final class LeaseOwner {
     }
 
     /** Ends its leases in the cluster, those of all groups at the same time; blocks. */
-    public void end(Optional<Duration> grace) {
+    public void end(Duration grace) {
         ClientFutures.awaitQuietly(CompletableFuture.allOf(beginClose().stream()
-                .map(one -> new LeaseShutdown(one, this))
-                .map(one -> CompletableFuture.runAsync(() -> one.run(grace), leader.connections()::execute))
+                .map(one -> new LeaseShutdown(one, this, grace, LeaseShutdown.STOP_TIMEOUT).begin())
                 .toArray(CompletableFuture<?>[]::new)));
     }
 

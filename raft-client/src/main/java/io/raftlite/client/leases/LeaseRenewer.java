@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -361,13 +360,9 @@ public final class LeaseRenewer {
                 .forEach(lease -> lease.opened().complete(null));
     }
 
-    private void lose(List<LeaseState> lost, RaftClientException reason) {
-        lose(lost, reason, List.of());
-    }
-
-    /** Marks leases as lost, and then notifies their users and some other listeners. */
-    CountDownLatch lose(List<LeaseState> lost, RaftClientException reason, List<Runnable> others) {
-        List<Runnable> listeners = new ArrayList<>(others);
+    /** Marks leases as lost, and then notifies their users. */
+    void lose(List<LeaseState> lost, RaftClientException reason) {
+        List<Runnable> listeners = new ArrayList<>();
         synchronized (this) {
             for (LeaseState lease : lost) {
                 if (all.remove(lease.id(), lease)) {
@@ -379,29 +374,24 @@ public final class LeaseRenewer {
         }
         lost.forEach(lease -> lease.opened().completeExceptionally(reason));
         // The listeners come before all that may fail for lack of memory, because no later check finds them.
-        CountDownLatch notified = runListeners(listeners);
+        runListeners(listeners);
         if (!reason.code().equals(ClientCodes.CLOSED)) {
             logger.warn("leases lost count={} reason={}", lost.size(), reason.getMessage());
             for (LeaseState lease : lost) {
                 var _ = revokeIfReleased(lease);
             }
         }
-        return notified;
     }
 
-    private CountDownLatch runListeners(List<Runnable> listeners) {
-        CountDownLatch notified = new CountDownLatch(listeners.size());
-        listeners.forEach(listener -> callbacks().execute(() -> runListener(listener, notified)));
-        return notified;
+    void runListeners(List<Runnable> listeners) {
+        listeners.forEach(listener -> callbacks().execute(() -> runListener(listener)));
     }
 
-    private static void runListener(Runnable listener, CountDownLatch notified) {
+    private static void runListener(Runnable listener) {
         try {
             listener.run();
         } catch (Throwable failure) {
             logger.warn("the listener for a lost lease failed", failure);
-        } finally {
-            notified.countDown();
         }
     }
 

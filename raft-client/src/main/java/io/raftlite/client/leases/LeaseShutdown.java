@@ -5,28 +5,28 @@ import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the leases that a client has in one group when the JVM exits, so that others need not wait for the TTL.
+ * Ends the leases that a client has in one group when the JVM exits, so that others need not wait for the TTL. Each lease takes these steps by itself:
  *
  * <pre>
- *   exit                                    all locks are closed, or the grace is over
- *   |---------------------------------------|
- *   users without a held lock are notified  locks that are still held are notified, and left to their TTL
- *   leases without one are revoked          the other leases are revoked
+ *   exit                     its locks are closed,     its listeners have returned,
+ *                            or the grace is over      or the stop timeout is over
+ *   |------------------------|-------------------------|
+ *   users without a held     all other users           it is revoked, unless a lock
+ *   lock are notified        are notified              is open or a listener runs
  * </pre>
  *
- * <p>Without a grace, no lock counts as held. A lease is revoked only after its listeners have returned, or after ten seconds.
+ * <p>A lease that is not revoked is renewed until the client closes, and then left to its TTL. So nobody gets a lock beside work that is known to run.
  */
 public final class LeaseShutdown {
+    /** How long the exit waits for the listeners of a lease. */
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Logger logger = LoggerFactory.getLogger(LeaseShutdown.class);
-    private static final int MAX_STOP_SECONDS = 10;
 
     /**
      * Enough for a change of leader with the default timeouts. No guarantee needs the revocation: without it, others wait for the TTL. And the
@@ -36,54 +36,59 @@ public final class LeaseShutdown {
 
     private final LeaseRenewer renewer;
     private final LeaseOwner owner;
+    private final Duration grace;
+    private final Duration stopTimeout;
 
-    LeaseShutdown(LeaseRenewer renewer, LeaseOwner owner) {
+    LeaseShutdown(LeaseRenewer renewer, LeaseOwner owner, Duration grace, Duration stopTimeout) {
         this.renewer = renewer;
         this.owner = owner;
+        this.grace = grace;
+        this.stopTimeout = stopTimeout;
     }
 
-    /** Blocks until all leases have ended. The owner must refuse new ones by now. */
-    void run(Optional<Duration> grace) {
+    /** Returns a future that completes when each lease is revoked, or left to its TTL. The owner must refuse new leases by now. */
+    CompletableFuture<Void> begin() {
+        return allOf(renewer.left(owner).stream().map(this::end).toList());
+    }
+
+    private CompletableFuture<Void> end(LeaseState lease) {
+        List<LeaseUser> users = renewer.users(lease);
         List<Runnable> listeners = new ArrayList<>();
         List<CompletableFuture<Void>> holds = new ArrayList<>();
-        List<LeaseState> unheld = new ArrayList<>();
-        for (LeaseState lease : renewer.left(owner)) {
-            int before = holds.size();
-            if (grace.isPresent()) {
-                renewer.users(lease).forEach(user -> user.beginExit(listeners).ifPresent(holds::add));
-            }
-            if (holds.size() == before) {
-                unheld.add(lease);
-            }
+        users.forEach(user -> user.beginExit(listeners).ifPresent(holds::add));
+        if (holds.isEmpty()) {
+            return stop(lease, users, listeners);
         }
-        CompletableFuture<Void> ended = end(unheld, unheld, listeners);
-        if (!holds.isEmpty()) {
-            ClientFutures.awaitQuietly(Timer.OF_CLIENTS.within(grace.orElseThrow(), allOf(holds), null));
-            ClientFutures.awaitQuietly(endAfterGrace());
-        }
-        ClientFutures.awaitQuietly(ended);
+        renewer.runListeners(listeners);
+        // A hold ends under the lock of its user, so another thread takes the next step.
+        return Timer.OF_CLIENTS
+                .within(grace, allOf(holds), null)
+                .thenComposeAsync(
+                        over -> stop(lease, users, new ArrayList<>()),
+                        owner.leader().connections()::execute);
     }
 
-    /** A lease that was lost during the grace is no longer left. It is not revoked, because a thread may still work under it. */
-    private CompletableFuture<Void> endAfterGrace() {
-        List<LeaseState> left = renewer.left(owner);
-        List<LeaseState> unheld = left.stream()
-                .filter(lease -> renewer.users(lease).stream().noneMatch(LeaseUser::holdsLock))
-                .toList();
-        if (unheld.size() < left.size()) {
-            logger.warn("locks are still held after the grace of closeAtExit, and are left to their TTL");
-        }
-        return end(left, unheld, List.of());
+    private CompletableFuture<Void> stop(LeaseState lease, List<LeaseUser> users, List<Runnable> listeners) {
+        // This comes before the listeners. Otherwise a place would release itself while its holder still works.
+        lease.abandon();
+        users.forEach(user -> listeners.addAll(user.lose()));
+        lease.opened().completeExceptionally(ClientFutures.closed());
+        renewer.runListeners(listeners);
+        return Timer.OF_CLIENTS
+                .within(stopTimeout, lease.listenersReturned().thenApply(returned -> true), false)
+                .thenCompose(hasStopped -> hasStopped && users.stream().noneMatch(LeaseUser::hasOpenLostLock)
+                        ? revoke(lease)
+                        : leaveToTtl());
     }
 
-    private CompletableFuture<Void> end(List<LeaseState> lost, List<LeaseState> revoked, List<Runnable> listeners) {
-        // The leases are lost before any listener runs. Otherwise a leader's place would be released while its task
-        // still runs.
-        CountDownLatch notified = renewer.lose(lost, ClientFutures.closed(), listeners);
-        return CompletableFuture.runAsync(
-                        () -> awaitListeners(notified), owner.leader().connections()::execute)
-                .thenCompose(stopped ->
-                        briefly(allOf(revoked.stream().map(LeaseRequests::end).toList())));
+    private CompletableFuture<Void> revoke(LeaseState lease) {
+        renewer.lose(List.of(lease), ClientFutures.closed());
+        return briefly(LeaseRequests.end(lease));
+    }
+
+    private static CompletableFuture<Void> leaveToTtl() {
+        logger.warn("work under a lock or a lease has not ended at exit, so others must wait for its TTL");
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Returns a future that completes when a revocation has ended in any way, or has taken too long for a process that is leaving. */
@@ -91,16 +96,6 @@ public final class LeaseShutdown {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         var _ = revocation.whenComplete((result, failure) -> ended.complete(null));
         return Timer.OF_CLIENTS.within(MAX_REVOKE_WAIT, ended, null);
-    }
-
-    private static void awaitListeners(CountDownLatch notified) {
-        try {
-            if (!notified.await(MAX_STOP_SECONDS, TimeUnit.SECONDS)) {
-                logger.warn("what runs under a lease does not stop");
-            }
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private static CompletableFuture<Void> allOf(List<? extends CompletableFuture<?>> futures) {

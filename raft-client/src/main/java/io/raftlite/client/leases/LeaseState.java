@@ -28,11 +28,17 @@ final class LeaseState {
     private final boolean isShared;
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private volatile boolean isOpen;
+    private volatile boolean isAbandoned;
 
     // Guarded by this object.
     private long renewedNanos;
     private long endNanos;
     private boolean wasSeenOver;
+
+    /** The listeners of a loss that have not returned. They may still be stopping the work. */
+    private int runningListeners;
+
+    private CompletableFuture<Void> listenersReturned = CompletableFuture.completedFuture(null);
 
     // Guarded by LeaseRenewer.
     final Set<LeaseUser> users = new LinkedHashSet<>();
@@ -103,6 +109,45 @@ final class LeaseState {
     /** Records that the lease is lost, and will not be renewed again. */
     synchronized void end() {
         wasSeenOver = true;
+    }
+
+    /** Records that the exit takes the lease from all of its users. It is still renewed, because their work may take a while to stop. */
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
+    }
+
+    /** Counts a listener as running from now on, until the returned task has run it. */
+    synchronized Runnable counted(Runnable listener) {
+        if (runningListeners++ == 0) {
+            listenersReturned = new CompletableFuture<>();
+        }
+        return () -> {
+            try {
+                listener.run();
+            } finally {
+                onListenerReturned();
+            }
+        };
+    }
+
+    private void onListenerReturned() {
+        CompletableFuture<Void> returned;
+        synchronized (this) {
+            if (--runningListeners > 0) {
+                return;
+            }
+            returned = listenersReturned;
+        }
+        returned.complete(null);
+    }
+
+    /** Returns a future that completes when no {@linkplain #counted listener} runs any more. */
+    synchronized CompletableFuture<Void> listenersReturned() {
+        return listenersReturned;
     }
 
     /** Returns how long a renewal may take. */

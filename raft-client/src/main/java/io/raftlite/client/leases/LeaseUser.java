@@ -40,11 +40,9 @@ public final class LeaseUser {
     /** Exists during the grace at exit. */
     private @Nullable CompletableFuture<Void> holdsEnded;
 
-    /** The listeners of a loss during the grace that have not returned. They may still be stopping the work, so the exit waits. */
-    private int notifying;
-
     private boolean isLost;
     private boolean isClosed;
+    private boolean hasLostLock;
 
     LeaseUser(LeaseRenewer leases, LeaseState state) {
         this.leases = leases;
@@ -136,31 +134,19 @@ public final class LeaseUser {
         return leases.callbacks().relay(leases.release(state, this));
     }
 
-    /** Marks the lease as lost, and returns the listeners to notify. */
+    /** Marks the lease as lost, and returns the listeners to notify. The exit does not revoke the lease before they have run. */
     public synchronized List<Runnable> lose() {
-        List<Runnable> toNotify = holdsEnded == null
-                ? List.copyOf(listeners)
-                : listeners.stream().map(this::delayingExit).toList();
+        List<Runnable> toNotify = listeners.stream().map(state::counted).toList();
+        hasLostLock |= holdsLock();
         isLost = true;
         listeners.clear();
         checkHolds();
         return toNotify;
     }
 
-    private synchronized Runnable delayingExit(Runnable listener) {
-        notifying++;
-        return () -> {
-            try {
-                listener.run();
-            } finally {
-                onNotified();
-            }
-        };
-    }
-
-    private synchronized void onNotified() {
-        notifying--;
-        checkHolds();
+    /** Returns whether it held a lock when it was lost, and is not closed. A thread may still work under that lock. */
+    synchronized boolean hasOpenLostLock() {
+        return hasLostLock && !isClosed;
     }
 
     /** Adds a place, which is known by its listener for the loss. */
@@ -197,7 +183,7 @@ public final class LeaseUser {
      *
      * @param toNotify gets the listeners of what is lost
      */
-    public synchronized Optional<CompletableFuture<Void>> beginExit(List<Runnable> toNotify) {
+    synchronized Optional<CompletableFuture<Void>> beginExit(List<Runnable> toNotify) {
         if (!holdsLock()) {
             toNotify.addAll(lose());
             return Optional.empty();
@@ -211,9 +197,9 @@ public final class LeaseUser {
         return Optional.of(holdsEnded);
     }
 
-    /** The future only wakes the thread of the exit, so it may complete under the lock. */
+    /** The future only wakes another thread, so it may complete under the lock. */
     private void checkHolds() {
-        if (holdsEnded != null && !holdsLock() && notifying == 0) {
+        if (holdsEnded != null && !holdsLock()) {
             holdsEnded.complete(null);
         }
     }
@@ -223,9 +209,9 @@ public final class LeaseUser {
         return state.owner.isClosing();
     }
 
-    /** Returns whether the lease is lost for all of its users, so that the cluster removes its keys. */
+    /** Returns whether the lease is lost for all of its users, so that its keys are left to its end. */
     public boolean isOver() {
-        return state.isOver(System.nanoTime());
+        return state.isAbandoned() || state.isOver(System.nanoTime());
     }
 
     /** Counts a place that begins, or that is removed. */

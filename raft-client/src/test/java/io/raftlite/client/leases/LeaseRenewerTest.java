@@ -16,7 +16,6 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -485,7 +484,7 @@ class LeaseRenewerTest {
         List<String> notified = new ArrayList<>();
         lease.onLost(() -> notified.add("lost"));
 
-        Handles.exit(client, Optional.empty());
+        Handles.exit(client, Duration.ZERO);
 
         assertThat(notified).containsExactly("lost");
         assertThat(node.received(path + "/" + lease.id()))
