@@ -9,6 +9,7 @@ import io.raftlite.client.text.ClientCodes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -55,7 +56,8 @@ public final class LeaderElection implements AutoCloseable {
         void run(long token) throws Exception;
     }
 
-    private record Term(Thread thread, Task task) {}
+    /** @param ended completes when the task has ended; its thread then releases the lease */
+    private record Term(Thread thread, Task task, CompletableFuture<Void> ended) {}
 
     private final RaftClient client;
     private final String name;
@@ -106,7 +108,7 @@ public final class LeaderElection implements AutoCloseable {
      * lease, this election is closed, or {@code granted} throws an exception. The callbacks alternate, on a thread of the election.
      *
      * @param granted gets the fencing token, and starts the work. If it still runs when leadership ends, it is interrupted
-     * @param revoked stops the work. After {@link #close}, another process leads only when it has returned, or after 10 seconds
+     * @param revoked stops the work. After {@link #close}, another process leads only when it has returned
      */
     public static LeaderElection withCallbacks(
             RaftClient client, String name, String candidate, LongConsumer granted, Runnable revoked) {
@@ -201,9 +203,12 @@ public final class LeaderElection implements AutoCloseable {
     private void lead(Lease heldLease, long token) {
         heldLease.requireKey(name + "/" + RecipeSupport.number(token));
         Task task = tasks.get();
-        Thread thread = new Thread(() -> run(task, heldLease, token), "leader-of-" + name);
-        Term term = new Term(thread, task);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        Thread thread = new Thread(() -> run(task, heldLease, token, ended), "leader-of-" + name);
+        Term term = new Term(thread, task, ended);
         thread.setDaemon(true);
+        // The listener comes first, so that the exit never finds a running task without it.
+        heldLease.onLost(() -> onLost(term));
         synchronized (this) {
             if (isClosed) {
                 return;
@@ -211,23 +216,26 @@ public final class LeaderElection implements AutoCloseable {
             leading = term;
             thread.start();
         }
-        heldLease.onLost(() -> stop(term));
     }
 
-    /** Interrupts the task, and waits until it has ended: a client that closes at exit then lets another process lead. */
+    /** Lasts as long as the task, because a client that closes at exit lets another process lead once this listener has returned. */
+    private static void onLost(Term term) {
+        stop(term);
+        // A thread that starts after the loss runs no task.
+        if (term.thread.isAlive() && term.thread != Thread.currentThread()) {
+            term.ended.join();
+        }
+    }
+
     private static void stop(Term term) {
-        boolean isOwn = term.thread == Thread.currentThread();
         if (term.task instanceof CallbackTask callbacks) {
             callbacks.stop(term.thread);
-        } else if (!isOwn) {
+        } else if (term.thread != Thread.currentThread()) {
             term.thread.interrupt();
-        }
-        if (!isOwn) {
-            awaitEnd(term.thread, STOP_TIMEOUT);
         }
     }
 
-    /** Waits on an interrupted thread too, because the next leader must not start beside the task. */
+    /** Waits on an interrupted thread too, because its program may be about to end before the lease is released. */
     private static void awaitEnd(Thread task, Duration limit) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         boolean isInterrupted = false;
@@ -243,7 +251,7 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    private void run(Task task, Lease heldLease, long token) {
+    private void run(Task task, Lease heldLease, long token, CompletableFuture<Void> ended) {
         try {
             // The lease may have expired before this thread began, and the interrupt would come after the task starts.
             if (heldLease.isAlive()) {
@@ -255,6 +263,7 @@ public final class LeaderElection implements AutoCloseable {
         } catch (Throwable failure) {
             logger.warn("the task of the leader failed name={} token={}", name, token, failure);
         }
+        ended.complete(null);
         // Clear the interrupt, which was meant for the task and must not abort the release of the lease.
         var _ = Thread.interrupted();
         // Release the lease before clearing the field leading, because close() joins that thread. A second close of the
@@ -267,14 +276,19 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Leaves the election. If this process leads, the task is interrupted, and another one can lead when the task has
-     * ended, or after 10 seconds. An interrupt does not shorten that wait. A task that calls this itself is not interrupted.
+     * Leaves the election. If this process leads, the task is interrupted, and another one can lead when the task has ended. Until then the
+     * lease is renewed, as long as the client is open. This call waits ten seconds at most for the task, and an interrupt does not shorten that
+     * wait. A task that calls this itself is not interrupted.
      *
-     * <p>It then waits two seconds at most for the cluster to confirm. Without a quorum, the client keeps trying while it is open, and
+     * <p>It waits two seconds at most for the cluster to confirm. Without a quorum, the client keeps trying while it is open, and
      * the time to live ends the candidacy otherwise.
      */
     @Override
     public void close() {
+        close(STOP_TIMEOUT);
+    }
+
+    void close(Duration stopTimeout) {
         Lease last;
         Term term;
         synchronized (this) {
@@ -283,22 +297,25 @@ public final class LeaderElection implements AutoCloseable {
             term = leading;
         }
         if (term != null) {
-            stop(term);
+            endTerm(term, stopTimeout);
+        } else if (last != null) {
+            RecipeAccess.get().leave(last);
         }
-        if (term != null && last != null && term.thread == Thread.currentThread()) {
-            RecipeSupport.thread(() -> {
-                        awaitEnd(term.thread, STOP_TIMEOUT);
-                        last.close();
-                    })
-                    .start();
+    }
+
+    /** Only the thread of a term releases its lease, so the next leader never starts beside the task. */
+    private void endTerm(Term term, Duration stopTimeout) {
+        stop(term);
+        if (term.thread == Thread.currentThread()) {
             // The program may end now, before the task has returned and released the lease.
             Thread exitDelay = RecipeSupport.thread(() -> awaitEnd(term.thread, EXIT_DELAY));
             exitDelay.setDaemon(false);
             exitDelay.start();
             return;
         }
-        if (last != null) {
-            RecipeAccess.get().leave(last);
+        awaitEnd(term.thread, stopTimeout);
+        if (!term.ended.isDone()) {
+            logger.warn("the task of a closed election still runs, so no other process leads yet name={}", name);
         }
     }
 }

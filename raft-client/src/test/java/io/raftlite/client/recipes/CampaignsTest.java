@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
 import io.raftlite.client.Lease;
 import io.raftlite.client.Place;
 import io.raftlite.client.RaftClient;
@@ -18,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A candidate campaigns until it is closed, and each campaign ends its lease. */
@@ -92,6 +94,59 @@ class CampaignsTest {
         }));
 
         assertThat(leadsAfterTheClose).succeedsWithin(WAIT).isEqualTo(true);
+        awaitEndOfLease();
+    }
+
+    @Test
+    void a_closed_election_keeps_its_lease_until_a_slow_task_has_ended() {
+        CompletableFuture<Long> leads = new CompletableFuture<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        LeaderElection election = candidate("jobs", token -> {
+            leads.complete(token);
+            done.join();
+        });
+        leads.join();
+
+        election.close(Duration.ofMillis(1));
+
+        assertThat(election.isLeading()).isTrue();
+        assertThat(node.received(LEASES + "/")).isEmpty();
+        done.complete(null);
+        awaitEndOfLease();
+    }
+
+    @Test
+    void a_closed_election_keeps_its_lease_until_a_slow_stop_callback_has_returned() {
+        CompletableFuture<Long> leads = new CompletableFuture<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        LeaderElection election = LeaderElection.withCallbacks(client, "jobs", "me", leads::complete, done::join, DAY);
+        leads.join();
+
+        election.close(Duration.ofMillis(1));
+
+        assertThat(node.received(LEASES + "/")).isEmpty();
+        done.complete(null);
+        awaitEndOfLease();
+    }
+
+    /** The exit waits ten seconds for the task. The task's own close was earlier, so no timeout of that may end the lease either. */
+    @Test
+    @Tag("long")
+    void a_task_that_closes_its_election_and_outlasts_the_exit_keeps_its_lease() {
+        CompletableFuture<LeaderElection> own = new CompletableFuture<>();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        own.complete(candidate("jobs", token -> {
+            own.get().close();
+            closed.complete(null);
+            done.join();
+        }));
+        closed.join();
+
+        Handles.exit(client, DAY);
+
+        assertThat(node.received(LEASES + "/")).isEmpty();
+        done.complete(null);
         awaitEndOfLease();
     }
 
