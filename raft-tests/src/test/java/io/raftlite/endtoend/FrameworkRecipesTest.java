@@ -188,7 +188,7 @@ class FrameworkRecipesTest {
     }
 
     @Test
-    void only_a_registration_with_a_value_comes_back_and_with_its_last_valid_value() {
+    void a_deleted_registration_comes_back_with_its_last_valid_value() {
         try (Registration plain = new Registration(other, "services", "plain", SHORT_TTL);
                 Registration valued = Registration.withValue(other, "services", "valued", "idle", SHORT_TTL)) {
             valued.update("very busy");
@@ -196,13 +196,20 @@ class FrameworkRecipesTest {
 
             other.deletePrefix("services/").join();
 
-            await().atMost(WAIT)
-                    .until(() -> !plain.isRegistered()
-                            && other.get("services/valued").join().isPresent());
+            await().atMost(WAIT).until(() -> other.count("services/").join() == 2 && plain.isRegistered());
             assertThat(other.get("services/valued").join()).contains("very busy");
-            assertThat(other.get("services/plain").join()).isEmpty();
+            assertThat(other.get("services/plain").join()).contains("plain");
         }
         assertThat(other.count("services/").join()).isZero();
+    }
+
+    @Test
+    void a_registration_comes_back_when_a_second_copy_with_its_key_has_ended() {
+        try (Registration first = new Registration(other, "copies", "here", SHORT_TTL)) {
+            new Registration(other, "copies", "here", SHORT_TTL).close();
+
+            await().atMost(WAIT).until(() -> other.get("copies/here").join().isPresent() && first.isRegistered());
+        }
     }
 
     @Test

@@ -656,16 +656,14 @@ class RecipesTest {
 
     @Test
     @Tag("long")
-    void a_delete_ends_permits_and_write_locks_and_a_registration_stays_deleted() throws Exception {
+    void a_delete_ends_permits_and_write_locks() throws Exception {
         try (Permit permit = Semaphore.acquire(client, "deleted/permits", 2, LONG);
                 Permit reader = ReadWriteLock.read(client, "deleted/read", LONG);
                 Lock writer = ReadWriteLock.write(client, "deleted/write", LONG);
-                Lock spared = Lock.acquire(client, "spared", LONG);
-                Registration deleted = new Registration(client, "deleted/services", "one")) {
+                Lock spared = Lock.acquire(client, "spared", LONG)) {
             client.deletePrefix("deleted/").join();
 
             await().atMost(LONG).until(() -> !permit.isHeld() && !reader.isHeld() && !writer.isHeld());
-            await().atMost(LONG).until(() -> !deleted.isRegistered());
             assertThat(client.count("deleted/").join()).isZero();
             assertThat(spared.isHeld()).isTrue();
         }
