@@ -4,6 +4,7 @@ import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.RecipeAccess;
 import io.raftlite.client.leases.LeaseShutdown;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /** Gives the recipes access to the package-private methods that they need. */
 final class ClientRecipeAccess extends RecipeAccess {
@@ -20,6 +21,11 @@ final class ClientRecipeAccess extends RecipeAccess {
     @Override
     public void leave(Lease lease) {
         LeaseShutdown.briefly(ProgramFuture.internal(lease.closeAsync())).join();
+    }
+
+    @Override
+    public LongSupplier loseLeasesEarly(RaftClient client, Duration notice) {
+        return client.coordination().leases().loseEarly(notice);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,12 @@ public abstract class RecipeAccess {
 
     /** Closes a lease, but waits only briefly for the cluster. The client keeps trying while it is open. */
     public abstract void leave(Lease lease);
+
+    /**
+     * Makes the later leases of a client count as lost this long before they can expire. The result reports for how many nanoseconds the cluster
+     * certainly keeps the last of them.
+     */
+    public abstract LongSupplier loseLeasesEarly(RaftClient client, Duration notice);
 
     /** Reports a failed acquisition to {@link RaftClient.Builder#onCall}, on this thread. */
     public abstract void reportFailure(RaftClient client, long begunNanos, RaftClientException failure);

@@ -4,30 +4,36 @@ import io.raftlite.common.Platform;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A command that runs in the terminal of this process, and ends with it, even if this one is killed. */
 final class ChildProcess {
-    /** How long a process may take to exit after SIGTERM, before it is killed. */
-    private static final long GRACE_SECONDS = 5;
-
     /** The launcher sets LC_ALL for Java alone, and keeps the caller's value here; it is empty if there was none. */
     private static final String CALLER_LOCALE = "RAFT_CALLER_LC_ALL";
 
     /** A byte takes up to five characters when it is escaped, and Linux limits a variable to 128 KiB. */
     private static final int PART_BYTES = 24 << 10;
 
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final ProcessBuilder builder;
-    private volatile @Nullable Process process;
-    private volatile boolean isTerminated;
+    private final StopSchedule schedule;
+
+    // Guarded by this object.
+    private @Nullable Process process;
+    private Optional<OrphanGuard> guard = Optional.empty();
+    private boolean isTerminated;
 
     /** @param cluster the variables that send a client in the command to the same cluster and group as this one */
-    ChildProcess(List<String> command, Map<String, String> cluster) {
+    ChildProcess(List<String> command, Map<String, String> cluster, StopSchedule schedule) {
+        this.schedule = schedule;
         this.builder = new ProcessBuilder(command).inheritIO();
         builder.environment().keySet().removeAll(Contexts.VARIABLES);
         builder.environment().putAll(cluster);
@@ -39,7 +45,9 @@ final class ChildProcess {
 
     static ChildProcess ofShell(String command, Map<String, String> cluster) {
         return new ChildProcess(
-                Platform.IS_WINDOWS ? List.of("cmd", "/c", command) : List.of("sh", "-c", command), cluster);
+                Platform.IS_WINDOWS ? List.of("cmd", "/c", command) : List.of("sh", "-c", command),
+                cluster,
+                StopSchedule.WITHOUT_LEASE);
     }
 
     /**
@@ -62,8 +70,8 @@ final class ChildProcess {
                         "after --, give the command and each argument as a word of its own; options come before --");
             }
             process = started;
+            guard = OrphanGuard.of(started, schedule.notice());
         }
-        Optional<OrphanGuard> guard = OrphanGuard.of(started);
         Thread hook = new Thread(this::terminate, "end-of-child");
         try {
             // Adding the hook fails if the JVM is shutting down already; the command must be terminated then too.
@@ -71,7 +79,6 @@ final class ChildProcess {
             return started.waitFor();
         } finally {
             terminate();
-            guard.ifPresent(OrphanGuard::close);
             removeHook(hook);
         }
     }
@@ -145,29 +152,47 @@ final class ChildProcess {
         }
     }
 
-    /** Terminates the command and its descendants: first with SIGTERM, and after 5 seconds with SIGKILL. */
+    /** Terminates the command and its descendants: first with SIGTERM, and with SIGKILL when the schedule says so. */
     synchronized void terminate() {
         isTerminated = true;
-        Process running = process;
-        if (running == null || !running.isAlive()) {
-            return;
+        if (process != null && process.isAlive()) {
+            Set<ProcessHandle> all = withDescendants(Set.of(process.toHandle()));
+            guard.ifPresent(shell -> shell.onTerminating(all));
+            all.forEach(ProcessHandle::destroy);
+            awaitEnd(all);
+            // A process that outlives SIGTERM may have started further ones.
+            withDescendants(all).forEach(ProcessHandle::destroyForcibly);
         }
-        List<ProcessHandle> all = new ArrayList<>(running.descendants().toList());
-        all.add(running.toHandle());
-        all.forEach(ProcessHandle::destroy);
-        boolean isInterrupted = Thread.interrupted();
-        try {
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
-            while (all.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() < deadline) {
-                var _ = running.waitFor(10, TimeUnit.MILLISECONDS);
-                if (!running.isAlive()) {
-                    TimeUnit.MILLISECONDS.sleep(10);
-                }
+        guard.ifPresent(OrphanGuard::close);
+        guard = Optional.empty();
+    }
+
+    /** Returns those that are alive, and their descendants. Parents come first, so that none of them replaces a child that is ended. */
+    private static Set<ProcessHandle> withDescendants(Set<ProcessHandle> processes) {
+        Set<ProcessHandle> all = new LinkedHashSet<>();
+        for (ProcessHandle one : processes) {
+            if (one.isAlive() && all.add(one)) {
+                one.descendants().forEach(all::add);
             }
-        } catch (InterruptedException interruption) {
-            isInterrupted = true;
         }
-        all.forEach(ProcessHandle::destroyForcibly);
+        return all;
+    }
+
+    private void awaitEnd(Set<ProcessHandle> all) {
+        boolean isInterrupted = Thread.interrupted();
+        long graceEndNanos = System.nanoTime() + schedule.grace().toNanos();
+        while (all.stream().anyMatch(ProcessHandle::isAlive)) {
+            long leftNanos = Math.min(
+                    graceEndNanos - System.nanoTime(), schedule.nanosUntilKill().getAsLong());
+            if (leftNanos <= 0) {
+                break;
+            }
+            try {
+                TimeUnit.NANOSECONDS.sleep(Math.min(leftNanos, POLL_NANOS));
+            } catch (InterruptedException interruption) {
+                isInterrupted = true;
+            }
+        }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.recipes.LeaderElection;
@@ -42,22 +43,27 @@ final class ElectCommand extends Subcommand {
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "how long this process stays the leader after it has lost contact with the cluster [15s]")
+            description = "how long after its last renewal another process leads; " + LockCommand.NOTICE)
     private Duration ttl = Duration.ofSeconds(15);
 
     @Override
     @SuppressWarnings("try") // The hook and the election are active while they are open.
     public Integer call() {
         CompletableFuture<Integer> end = new CompletableFuture<>();
-        Map<String, String> cluster = root().childVariables();
-        String self = candidate == null ? hostName() : candidate;
         try (GracefulExit exit = new GracefulExit(() -> end.complete(ExitCode.UNAVAILABLE));
                 CommandContext context = root().openWithSessions();
-                LeaderElection election =
-                        new LeaderElection(context.client(), name, self, token -> run(token, cluster, end), ttl)) {
+                LeaderElection election = campaign(context.client(), end)) {
             warnIfUnavailable(context, end);
             return CommandContext.await(end);
         }
+    }
+
+    private LeaderElection campaign(RaftClient client, CompletableFuture<Integer> end) {
+        Map<String, String> cluster = root().childVariables();
+        String self = candidate == null ? hostName() : candidate;
+        StopSchedule schedule = StopSchedule.underLease(client, ttl);
+        return new LeaderElection(
+                client, name, self, token -> run(new ChildProcess(command, cluster, schedule), token, end), ttl);
     }
 
     /** Warns if the cluster is unreachable or refuses. An election retries forever, so a wrong address or token would go unnoticed. */
@@ -69,10 +75,10 @@ final class ElectCommand extends Subcommand {
         });
     }
 
-    private void run(long token, Map<String, String> cluster, CompletableFuture<Integer> end)
+    private static void run(ChildProcess child, long token, CompletableFuture<Integer> end)
             throws InterruptedException {
         try {
-            end.complete(new ChildProcess(command, cluster).run(Map.of(LockCommand.TOKEN, String.valueOf(token))));
+            end.complete(child.run(Map.of(LockCommand.TOKEN, String.valueOf(token))));
         } catch (UsageException failure) {
             end.completeExceptionally(failure);
         }

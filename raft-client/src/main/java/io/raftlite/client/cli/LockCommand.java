@@ -19,13 +19,16 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "raft-client lock [OPTIONS] NAME -- COMMAND...",
         description = {
             "Runs a command while it holds a lock, and exits with its exit code.",
-            "The command finds the fencing token in RAFT_LOCK_TOKEN. If the lock is lost, the command is ended, and the"
-                    + " exit code is 3."
+            "The command finds the fencing token in RAFT_LOCK_TOKEN. If the lock cannot be renewed, the command is"
+                    + " ended before others can get the lock, and the exit code is 3."
         },
         footer = "raft-client lock jobs/nightly -- echo backing up")
 final class LockCommand extends Subcommand {
     /** The environment variable with the fencing token, which is unrelated to access tokens. */
     static final String TOKEN = "RAFT_LOCK_TOKEN";
+
+    /** The end of the help for {@code --ttl}; see {@link StopSchedule}. */
+    static final String NOTICE = "the command gets SIGTERM a fifth of that before SIGKILL, 5s at most [15s]";
 
     @Parameters(index = "0", paramLabel = "NAME", description = "the lock, one word without =")
     private String name = "";
@@ -43,7 +46,7 @@ final class LockCommand extends Subcommand {
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "how long this process keeps the lock after it has lost contact with the cluster [15s]")
+            description = "how long after its last renewal others get the lock; " + NOTICE)
     private Duration ttl = Duration.ofSeconds(15);
 
     /** Reads a duration that may be zero. */
@@ -58,7 +61,8 @@ final class LockCommand extends Subcommand {
     public Integer call() throws InterruptedException {
         try (GracefulExit exit = new GracefulExit(Thread.currentThread()::interrupt);
                 CommandContext context = root().openWithSessions()) {
-            ChildProcess child = new ChildProcess(command, root().childVariables());
+            ChildProcess child =
+                    new ChildProcess(command, root().childVariables(), StopSchedule.underLease(context.client(), ttl));
             AtomicBoolean isLost = new AtomicBoolean();
             try (Lock lock = Lock.acquire(context.client(), name, wait, ttl)) {
                 lock.onLost(() -> {

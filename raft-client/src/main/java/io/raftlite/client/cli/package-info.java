@@ -6,7 +6,7 @@
  *   <li>Subcommands: they extend {@code Subcommand}, and get client and output from {@code CommandContext}.
  *   <li>Several groups: {@code AllGroups} runs a command for each.
  *   <li>Input and output: {@code Arguments}, {@code TextInput}, {@code StatusView}, {@code MembersView}, {@code Table}.
- *   <li>Commands run under a lock or a watch: {@code ChildProcess}, {@code OrphanGuard}, {@code GracefulExit}.
+ *   <li>Commands run under a lock or a watch: {@code ChildProcess}, {@code StopSchedule}, {@code OrphanGuard}, {@code GracefulExit}.
  * </ul>
  *
  * <p>Internal: it may change with every version.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,10 @@ public final class LeaseOwner {
     private final Set<LeaseRenewer> renewers = Collections.newSetFromMap(new WeakHashMap<>());
 
     private volatile boolean isClosing;
+    private volatile long noticeNanos;
+
+    /** The lease that was opened last, if this client {@linkplain #loseEarly wants notice}. */
+    private volatile @Nullable LeaseState latest;
 
     public LeaseOwner(LeaderCaller leader, LeaseRenewer renewer, @Nullable LeaseOwner root) {
         this.leader = leader;
@@ -40,7 +45,29 @@ public final class LeaseOwner {
     }
 
     public LeaseUser open(Duration ttl, boolean isShared) {
-        return renewer.open(this, ttl, isShared);
+        LeaseUser user = renewer.open(this, ttl, isShared);
+        if (noticeNanos > 0) {
+            latest = user.state();
+        }
+        return user;
+    }
+
+    /**
+     * Makes the leases that are opened from now on count as lost earlier, so that their work has time to stop before they expire.
+     *
+     * @param notice positive, and less than half of their TTL
+     * @return reports for how many nanoseconds the cluster certainly keeps the lease that was opened last
+     */
+    public LongSupplier loseEarly(Duration notice) {
+        noticeNanos = notice.toNanos();
+        return () -> {
+            LeaseState lease = latest;
+            return lease == null ? 0 : lease.heldNanos(System.nanoTime());
+        };
+    }
+
+    long noticeNanos() {
+        return noticeNanos;
     }
 
     LeaderCaller leader() {

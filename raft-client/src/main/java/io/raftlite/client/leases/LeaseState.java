@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
  *   |----------------|-----------|----------------------|-----------|
  *                    ttl / 3                            ttl - margin
  * </pre>
+ *
+ * <p>If its owner {@linkplain LeaseOwner#loseEarly wants notice}, it ends here earlier by that time.
  */
 final class LeaseState {
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -32,6 +34,7 @@ final class LeaseState {
 
     // Guarded by this object.
     private long renewedNanos;
+    private long heldUntilNanos;
     private long endNanos;
     private boolean wasSeenOver;
 
@@ -163,7 +166,13 @@ final class LeaseState {
         renewedNanos = begunNanos;
         long ttlNanos = ttl.toNanos();
         dueNanos = begunNanos + periodNanos();
-        endNanos = begunNanos + ttlNanos - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());
+        heldUntilNanos = begunNanos + ttlNanos - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());
+        endNanos = heldUntilNanos - owner.noticeNanos();
+    }
+
+    /** Returns for how long the cluster certainly keeps the lease, unless somebody revokes it. That is negative afterwards. */
+    synchronized long heldNanos(long nowNanos) {
+        return heldUntilNanos - nowNanos;
     }
 
     /** Sets the time of the next renewal. */

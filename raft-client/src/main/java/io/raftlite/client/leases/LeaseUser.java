@@ -57,6 +57,10 @@ public final class LeaseUser {
         return state.ttl();
     }
 
+    LeaseState state() {
+        return state;
+    }
+
     public Callbacks callbacks() {
         return leases.callbacks();
     }

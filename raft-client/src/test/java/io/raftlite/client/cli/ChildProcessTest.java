@@ -1,11 +1,20 @@
 package io.raftlite.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.FakeNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChildProcessTest {
@@ -23,5 +32,33 @@ class ChildProcessTest {
                 .isEqualTo(7);
 
         assertThat(Files.readString(file)).isEqualTo("größe=" + value);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_slow_command_and_what_it_starts_after_sigterm_are_killed_when_the_lease_runs_out() throws Exception {
+        Duration day = Duration.ofDays(1);
+        AtomicLong nanosUntilKill = new AtomicLong(day.toNanos());
+        String script = """
+            work() { while [ -d "$DIRECTORY" ]; do sleep 0.1; done; }
+            trap 'work & echo $! >"$DIRECTORY/new"; mv "$DIRECTORY/new" "$DIRECTORY/late"' TERM
+            : >"$DIRECTORY/runs"
+            work 2>/dev/null
+            """;
+        ChildProcess child = new ChildProcess(
+                List.of("sh", "-c", script), Map.of(), new StopSchedule(day, day, nanosUntilKill::get));
+        FutureTask<Integer> exitCode = new FutureTask<>(() -> child.run(Map.of("DIRECTORY", directory.toString())));
+        Thread.ofPlatform().daemon().start(exitCode);
+        await().atMost(FakeNode.LONG).until(() -> Files.exists(directory.resolve("runs")));
+        Thread.ofPlatform().daemon().start(child::terminate);
+        await().atMost(FakeNode.LONG).until(() -> Files.exists(directory.resolve("late")));
+        ProcessHandle late = ProcessHandle.of(Long.parseLong(
+                        Files.readString(directory.resolve("late")).strip()))
+                .orElseThrow();
+
+        nanosUntilKill.set(0);
+
+        assertThat(exitCode.get(1, TimeUnit.MINUTES)).isEqualTo(128 + 9);
+        assertThat(late.onExit()).succeedsWithin(Duration.ofMinutes(1));
     }
 }

@@ -5,9 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code lock} and {@code elect}, without a cluster. */
@@ -52,6 +60,29 @@ class LockCommandTest {
         assertThat(cli.run(command, "--help")).isZero();
 
         assertThat(cli.out()).startsWith("Usage: raft-client " + command + " [OPTIONS] NAME -- COMMAND...");
+    }
+
+    /** The last argument of the guard shows the {@link StopSchedule}: it is a fifth of the notice, which is a fifth of the TTL. */
+    @ParameterizedTest
+    @CsvSource({"lock, 23s, 0.92", "elect, 24s, 0.96"})
+    @EnabledOnOs(OS.LINUX)
+    void a_command_is_stopped_by_the_schedule_of_its_lease(
+            String command, String ttl, String pause, @TempDir Path directory) throws Exception {
+        node.on(LOCKS, lockResponse(true));
+        Path mark = Files.createFile(directory.resolve("runs"));
+        String script = "while [ -e \"$0\" ]; do sleep 0.1; done";
+        FutureTask<Integer> exitCode = new FutureTask<>(
+                () -> cli.run(command, "jobs", "--ttl", ttl, "--", "sh", "-c", script, mark.toString()));
+
+        Thread.ofPlatform().daemon().start(exitCode);
+
+        await().atMost(FakeNode.LONG)
+                .until(() -> ProcessHandle.current()
+                        .children()
+                        .flatMap(child -> child.info().arguments().map(List::of).stream())
+                        .anyMatch(arguments -> arguments.contains("raft-client-guard") && arguments.contains(pause)));
+        Files.delete(mark);
+        var _ = exitCode.get();
     }
 
     /** {@code elect} is meant for services, which may start before the cluster. */
