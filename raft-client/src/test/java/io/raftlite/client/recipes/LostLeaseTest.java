@@ -173,7 +173,7 @@ class LostLeaseTest {
                 .isEqualTo(41);
 
         // The monitor holds back the thread that reports the loss.
-        synchronized (lease) {
+        synchronized (Handles.userOf(lease)) {
             client.close();
 
             assertThat(lease.isAlive()).isFalse();
