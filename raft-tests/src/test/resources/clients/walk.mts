@@ -24,7 +24,7 @@ console.log("quiet", (await watch(news.index, "10ms")).data!.changes.length);
 
 async function takePlace() {
   const lease = (await client.POST("/api/v1/leases", { body: { ttl: "10m" } })).data!.lease;
-  const params = { path: { name: "jobs/nightly" }, query: { lease } };
+  const params = { path: { name: "jobs/nightly" }, query: { lease }, header: { "Idempotency-Key": crypto.randomUUID() } };
   return (await client.PUT("/api/v1/locks/{name}", { params, body: { value: "ann" } })).data!;
 }
 const first = await takePlace();

@@ -79,7 +79,8 @@ class MixedRollbackTest {
         }
         post("/api/v1/txn", "{\"then\":[{\"set\":\"t\",\"value\":\"v\"}]}");
         String lease = post("/api/v1/leases", "{\"ttl\":\"1h\"}").get("lease").getAsString();
-        post("/api/v1/locks/job?lease=" + lease, "holder");
+        requireOk(cluster.post(
+                "A", "/api/v1/locks/job?lease=" + lease, HttpRequest.BodyPublishers.ofString("holder"), "job"));
         post("/api/v1/sessions", "");
         goBack();
         snapshot();

@@ -182,8 +182,10 @@ final class RouteCalls implements AutoCloseable {
     /** Uses all routes of leases and locks, and returns the worst status. */
     private int useLock(Target to) throws IOException {
         String lease = field("lease", request(to, "POST /api/v1/leases", "{\"ttl\":\"1h\"}"));
-        String key =
-                field("key", request(to, "PUT /api/v1/locks/" + unique() + "?lease=" + lease, "{\"value\":\"1\"}"));
+        String key = field(
+                "key",
+                request(to, "PUT /api/v1/locks/" + unique() + "?lease=" + lease, "{\"value\":\"1\"}")
+                        .header("Idempotency-Key", unique()));
         return Collections.max(List.of(
                 send(to, "POST /api/v1/leases/renew", "{\"leases\":[\"" + lease + "\"]}"),
                 send(to, "GET /api/v1/locks/" + key + "?wait=1m", ""),

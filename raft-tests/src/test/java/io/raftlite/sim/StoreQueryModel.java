@@ -6,6 +6,7 @@ import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.Scan.Option;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.QueueQuery;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
@@ -26,7 +27,10 @@ record StoreQueryModel(StoreModel store, long timeMillis) {
         byte kind = in.get();
         switch (kind) {
             case GET -> require(index, "get", store.get(rest(in)), Reply.decode(result));
-            case WAITER -> require(index, "waiter", position(text(in), text(in)), Reply.decode(result));
+            case WAITER -> {
+                QueueQuery waiter = QueueQuery.decode(in);
+                require(index, waiter, position(waiter.name() + "/", waiter.key()), Reply.decode(result));
+            }
             case SCAN -> {
                 Scan scan = decodeScan(in);
                 require(index, scan, scan(scan), Page.decode(result));

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -77,6 +78,9 @@ class KeysPageBrowserTest {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(store + "/api/v1/" + path))
                 .timeout(RunningProcess.LIMIT)
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (path.startsWith("locks/")) {
+            request.header("Idempotency-Key", UUID.randomUUID().toString());
+        }
         if (hasTokens) {
             request.header("Authorization", "Bearer " + admin);
         }

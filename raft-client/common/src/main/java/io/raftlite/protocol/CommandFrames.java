@@ -1,5 +1,6 @@
 package io.raftlite.protocol;
 
+import java.nio.BufferUnderflowException;
 import io.raftlite.protocol.SessionWindow.Position;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +15,10 @@ import java.util.Optional;
  *
  * <pre>
  *   u32      length of what follows in this frame
- *   command  u8 the code of its {@link Kind}, plus 1 in a session: then u64 session, u64 sequence, u64 seen
- *            u8 8 for a plain command with an idempotency key: then u8 length, the key in ASCII
+ *   command  u8 the code of its {@link Kind}, plus one of these at most:
+ *              1 in a session: then u64 session, u64 sequence, u64 seen
+ *              8 with an idempotency key: then u8 length, the key in ASCII
+ *              16 for a read that waits for an index: then u64 index
  *            the command's bytes
  *   result   u8 0, or 1 for a repeated command with its first result: then u64 index, u64 term, the result's bytes
  *            u8 2: then the document of a problem
@@ -31,6 +34,8 @@ public final class CommandFrames {
     private static final Kind[] KINDS = Kind.values();
     private static final byte IN_SESSION = 1;
     private static final byte KEYED = 8;
+    private static final byte WITH_INDEX = 16;
+    private static final byte KIND_BITS = 6;
     private static final byte DONE = 0;
     private static final byte REPLAYED = 1;
     private static final byte PROBLEM = 2;
@@ -47,7 +52,9 @@ public final class CommandFrames {
         /** A {@link StoreTransaction}, whose result is a {@link StoreTransactionResult}. */
         TRANSACTION(2),
         /** A key of the store, whose result is the bytes of its value. */
-        KEY(4);
+        KEY(4),
+        /** A {@link QueueQuery}. It may wait, so it is the only frame of its batch. */
+        QUEUE(6);
 
         private final byte code;
 
@@ -56,8 +63,14 @@ public final class CommandFrames {
         }
     }
 
-    /** A command or a query, its position if it is in a session, and its idempotency key or an empty text. */
-    public record Command(Kind kind, ByteBuffer bytes, Optional<Position> position, String key) {}
+    /**
+     * A command or a query.
+     *
+     * @param position is present if it is in a session
+     * @param key its idempotency key; empty for none
+     * @param minIndex the index that a read must reflect; 0 for any
+     */
+    public record Command(Kind kind, ByteBuffer bytes, Optional<Position> position, String key, long minIndex) {}
 
     /** How a command has ended. */
     public sealed interface Result {}
@@ -90,30 +103,45 @@ public final class CommandFrames {
 
     /** Returns the kind of a frame that this class has returned. */
     public static Kind kindOf(byte[] frame) {
-        return frame[Integer.BYTES] == KEYED ? Kind.PLAIN : KINDS[frame[Integer.BYTES] / 2];
+        return KINDS[(frame[Integer.BYTES] & KIND_BITS) / 2];
+    }
+
+    /** Returns whether a batch has one frame, which is of this kind. */
+    public static boolean isOnly(Kind kind, ByteBuffer batch) {
+        int start = batch.position();
+        return batch.remaining() >= HEAD_BYTES
+                && (batch.get(start + Integer.BYTES) & KIND_BITS) == kind.code
+                && batch.getInt(start) == batch.remaining() - Integer.BYTES;
     }
 
     /** Adds a position to a frame that {@link #command} has returned. */
     public static byte[] inSession(byte[] alone, Position position) {
-        byte[] frame = new byte[alone.length + SESSION_BYTES];
-        ByteBuffer out = ByteBuffer.wrap(frame)
-                .putInt(frame.length - Integer.BYTES)
-                .put((byte) (alone[Integer.BYTES] | IN_SESSION));
-        out.putLong(position.session()).putLong(position.sequence()).putLong(position.seen());
-        out.put(alone, HEAD_BYTES, alone.length - HEAD_BYTES);
-        return frame;
+        return extended(alone, IN_SESSION, SESSION_BYTES)
+                .putLong(position.session())
+                .putLong(position.sequence())
+                .putLong(position.seen())
+                .array();
     }
 
-    /** Adds an idempotency key to the frame of a plain command. */
+    /** Adds an idempotency key to a frame that {@link #command} has returned. */
     public static byte[] keyed(byte[] alone, String key) {
-        byte[] frame = new byte[alone.length + 1 + key.length()];
-        ByteBuffer.wrap(frame)
-                .putInt(frame.length - Integer.BYTES)
-                .put(KEYED)
+        return extended(alone, KEYED, 1 + key.length())
                 .put((byte) key.length())
                 .put(key.getBytes(StandardCharsets.US_ASCII))
-                .put(alone, HEAD_BYTES, alone.length - HEAD_BYTES);
-        return frame;
+                .array();
+    }
+
+    /** Adds the index that a read must reflect to a frame that {@link #command} has returned. */
+    public static byte[] withMinIndex(byte[] alone, long index) {
+        return extended(alone, WITH_INDEX, Long.BYTES).putLong(index).array();
+    }
+
+    /** Returns a copy of a frame with a gap before the command's bytes, positioned at that gap. */
+    private static ByteBuffer extended(byte[] alone, byte flag, int gapBytes) {
+        return ByteBuffer.allocate(alone.length + gapBytes)
+                .putInt(alone.length + gapBytes - Integer.BYTES)
+                .put((byte) (alone[Integer.BYTES] | flag))
+                .put(HEAD_BYTES + gapBytes, alone, HEAD_BYTES, alone.length - HEAD_BYTES);
     }
 
     /** Appends the frame of a result to {@code out}, or to a larger copy of it, and returns the buffer that has the frame. */
@@ -178,27 +206,34 @@ public final class CommandFrames {
      */
     public static Command readCommand(ByteBuffer frame) {
         ByteBuffer rest = frame.duplicate();
-        byte kind = rest.get();
-        if (kind == KEYED) {
-            return readKeyed(rest);
+        byte code = rest.get();
+        Optional<Position> position = Optional.empty();
+        String key = "";
+        long minIndex = 0;
+        try {
+            switch (code & ~KIND_BITS) {
+                case 0 -> {}
+                case IN_SESSION -> position = Optional.of(new Position(rest.getLong(), rest.getLong(), rest.getLong()));
+                case KEYED -> key = readKey(rest, code);
+                case WITH_INDEX -> minIndex = rest.getLong();
+                default -> throw unreadable(code);
+            }
+        } catch (BufferUnderflowException incomplete) {
+            throw unreadable(code);
         }
-        boolean isInSession = (kind & IN_SESSION) != 0;
-        if (kind < 0 || kind / 2 >= KINDS.length || (isInSession && rest.remaining() < SESSION_BYTES)) {
-            throw unreadable(kind);
+        if (minIndex < 0) {
+            throw new IllegalArgumentException("the frame waits for the negative index " + minIndex);
         }
-        Optional<Position> position = isInSession
-                ? Optional.of(new Position(rest.getLong(), rest.getLong(), rest.getLong()))
-                : Optional.empty();
-        return new Command(KINDS[kind / 2], rest.slice(), position, "");
+        return new Command(KINDS[(code & KIND_BITS) / 2], rest.slice(), position, key, minIndex);
     }
 
-    private static Command readKeyed(ByteBuffer rest) {
-        byte[] key = new byte[rest.hasRemaining() ? Byte.toUnsignedInt(rest.get()) : 0];
-        if (key.length == 0 || key.length > rest.remaining()) {
-            throw unreadable(KEYED);
+    private static String readKey(ByteBuffer rest, byte code) {
+        byte[] key = new byte[Byte.toUnsignedInt(rest.get())];
+        if (key.length == 0) {
+            throw unreadable(code);
         }
         rest.get(key);
-        return new Command(Kind.PLAIN, rest.slice(), Optional.empty(), new String(key, StandardCharsets.US_ASCII));
+        return new String(key, StandardCharsets.US_ASCII);
     }
 
     /**

@@ -225,9 +225,11 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
 
     /** Returns whether a key has the form of {@link #appendedKey} with this prefix. */
     public static boolean isAppended(String key, String prefix) {
-        return key.length() == prefix.length() + INDEX_DIGITS
-                && key.startsWith(prefix)
-                && key.chars().skip(prefix.length()).allMatch(letter -> letter >= '0' && letter <= '9');
+        boolean isNumbered = key.length() == prefix.length() + INDEX_DIGITS && key.startsWith(prefix);
+        for (int i = prefix.length(); isNumbered && i < key.length(); i++) {
+            isNumbered = key.charAt(i) >= '0' && key.charAt(i) <= '9';
+        }
+        return isNumbered;
     }
 
     /** Returns the first version of the store that has all its actions, keys and values. */

@@ -11,7 +11,7 @@ public record CallRequest(Call call, ResultReceiver result) {
     }
 
     /** Creates a query to the state machine of this node. */
-    public static CallRequest query(ByteBuffer query, Consistency consistency, ResultReceiver result) {
-        return new CallRequest(new Call.Read(query, consistency, 0), result);
+    public static CallRequest query(ByteBuffer query, Consistency consistency, long minIndex, ResultReceiver result) {
+        return new CallRequest(new Call.Read(query, consistency, minIndex), result);
     }
 }

@@ -31,6 +31,12 @@ final class Keyspace {
         return item == null ? null : PackedItem.value(item);
     }
 
+    /** Returns the result of a {@link Query#value}. */
+    ByteBuffer value(ByteBuffer key) {
+        byte[] item = items.get(PackedItem.probe(key));
+        return item == null ? ByteBuffer.allocate(0) : PackedItem.valueAfter(Query.FOUND, item);
+    }
+
     /** Returns the version of a key, without copying its value; 0 if it has none. */
     long version(String key) {
         byte[] item = item(key);

@@ -110,6 +110,18 @@ final class PackedItem {
         return of(key.getBytes(StandardCharsets.UTF_8), EMPTY, 0, 0);
     }
 
+    /** Like {@link #probe(String)}, for a key in UTF-8. */
+    static byte[] probe(ByteBuffer key) {
+        byte[] item = allocate(key.remaining(), 0, 0, 0);
+        key.get(key.position(), item, KEY_AT, key.remaining());
+        return item;
+    }
+
+    /** Returns the bytes of the value, after one byte of the caller's. */
+    static ByteBuffer valueAfter(byte code, byte[] item) {
+        return ByteBuffer.allocate(1 + valueLength(item)).put(code).put(item, valueAt(item), valueLength(item)).flip();
+    }
+
     /** Returns an item whose key is the first {@code length} bytes of another item's. */
     static byte[] keyOnly(byte[] item, int length) {
         byte[] key = allocate(length, 0, 0, 0);

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Completes long polls and lock waiters when their keys change. It shares the topics and the thread of {@link Watches}. */
+/** Completes long polls when their keys change. It shares the topics and the thread of {@link Watches}. */
 final class ChangeWaits {
     private final Watches watches;
     private final ChangeHistory history;
@@ -24,31 +24,18 @@ final class ChangeWaits {
     }
 
     /**
-     * Completes once a key was deleted after an index, after {@code wait}, and also if the history can no longer tell: so check the key
-     * again. Cancel the future to stop waiting.
+     * Completes once a scope has changed after an index, after {@code wait}, and also if the history can no longer tell. The result is an index up to
+     * which there was no change, so the history before it is not needed any more. The caller counts as a watcher meanwhile. Cancel the future to stop waiting.
      *
      * @param after an index that this node has applied
      */
-    CompletableFuture<Long> whenDeleted(String key, long after, Duration wait) {
-        return await(new WatchScope(key, false), new WatchTopic.Waiter(after, true, new CompletableFuture<>()), wait);
-    }
-
-    /**
-     * Like {@link #whenDeleted}, for any change in a scope. The result is an index up to which there was none, so the history before it is not
-     * needed any more. The caller counts as a watcher meanwhile.
-     */
     CompletableFuture<Long> whenChanged(WatchScope scope, long after, Duration wait) {
         longPolls.incrementAndGet();
-        CompletableFuture<Long> done =
-                await(scope, new WatchTopic.Waiter(after, false, new CompletableFuture<>()), wait);
-        var _ = done.whenComplete((index, cancelled) -> longPolls.decrementAndGet());
-        return done;
-    }
-
-    private CompletableFuture<Long> await(WatchScope scope, WatchTopic.Waiter waiter, Duration wait) {
+        WatchTopic.Waiter waiter = new WatchTopic.Waiter(after, new CompletableFuture<>());
         watches.run(() -> register(scope, waiter));
+        var _ = waiter.done().whenComplete((index, cancelled) -> longPolls.decrementAndGet());
         return Timer.OF_NODES.completeAfter(
-                wait, waiter.done(), () -> Math.max(waiter.after(), watches.publishedIndex()), watches::run);
+                wait, waiter.done(), () -> Math.max(after, watches.publishedIndex()), watches::run);
     }
 
     private void register(WatchScope scope, WatchTopic.Waiter waiter) {
@@ -70,11 +57,7 @@ final class ChangeWaits {
         AtomicBoolean isMet = new AtomicBoolean();
         long next = waiter.after();
         while (next != ChangeHistory.FORGOTTEN && next < watches.publishedIndex() && !isMet.get()) {
-            next = history.read(next, watches.publishedIndex(), scope, (index, _, value) -> {
-                if (waiter.isMetBy(index, value)) {
-                    isMet.set(true);
-                }
-            });
+            next = history.read(next, watches.publishedIndex(), scope, (_, _, _) -> isMet.set(true));
         }
         return next == ChangeHistory.FORGOTTEN || isMet.get();
     }

@@ -10,15 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** All watchers of the same key or prefix; each event is encoded once for them. Used by the thread of {@link Watches}. */
 final class WatchTopic {
     /**
-     * A request that waits for the first change after an index, or for the first deletion.
+     * A request that waits for the first change after an index.
      *
      * @param done gets an index up to which there was none
      */
-    record Waiter(long after, boolean needsDeletion, CompletableFuture<Long> done) {
-        boolean isMetBy(long index, @Nullable Content value) {
-            return index > after && (value == null || !needsDeletion);
-        }
-    }
+    record Waiter(long after, CompletableFuture<Long> done) {}
 
     private final WatchScope scope;
     private final Set<Watcher> watchers = new LinkedHashSet<>(2);
@@ -44,10 +40,10 @@ final class WatchTopic {
         return watchers.isEmpty() && waiters.isEmpty();
     }
 
-    void wakeWaiters(long index, @Nullable Content value) {
+    void wakeWaiters(long index) {
         if (!waiters.isEmpty()) {
             List<Waiter> over = waiters.stream()
-                    .filter(waiter -> waiter.isMetBy(index, value))
+                    .filter(waiter -> index > waiter.after)
                     .toList();
             over.forEach(waiters::remove);
             over.forEach(waiter -> waiter.done.complete(index - 1));

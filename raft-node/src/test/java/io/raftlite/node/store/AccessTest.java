@@ -564,10 +564,10 @@ class AccessTest {
         try {
             String lease = field(send(leader, "write", "POST", "/api/v1/leases", "{\"ttl\":\"1h\"}"), "lease");
             String lock = "/api/v1/locks/job?wait=1m&lease=" + lease;
-            String held = field(send(leader, "write", "POST", lock, "first"), "key");
+            String held = field(CLIENT.send(acquisition("write", lock, "first"), BodyHandlers.ofString()), "key");
             await().atMost(LIMIT).until(() -> statusFor("waiter") == 200);
             CompletableFuture<HttpResponse<String>> waiting =
-                    CLIENT.sendAsync(request(leader, "waiter", "POST", lock, "second"), BodyHandlers.ofString());
+                    CLIENT.sendAsync(acquisition("waiter", lock, "second"), BodyHandlers.ofString());
             await().atMost(LIMIT)
                     .until(() -> send(leader, "write", "GET", "/api/v1/kv?prefix=job/", "")
                             .body()
@@ -583,6 +583,12 @@ class AccessTest {
         } finally {
             Files.write(file, before);
         }
+    }
+
+    private static HttpRequest acquisition(String who, String path, String text) {
+        return HttpRequest.newBuilder(request(leader, who, "POST", path, text), (name, value) -> true)
+                .header("Idempotency-Key", text)
+                .build();
     }
 
     private static int statusFor(String who) throws Exception {

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -36,7 +37,11 @@ class LockRoutesTest {
     }
 
     private JsonObject take(String name, String lease) throws Exception {
-        return ApiResponses.good(send("POST", name, "?lease=" + lease));
+        return take(name, lease, UUID.randomUUID().toString());
+    }
+
+    private JsonObject take(String name, String lease, String idempotencyKey) throws Exception {
+        return ApiResponses.good(node.sendWithKey("POST", "/api/v1/locks/" + name + "?lease=" + lease, "", idempotencyKey));
     }
 
     private static String place(String name, JsonObject taken) {
@@ -79,11 +84,11 @@ class LockRoutesTest {
     void repeated_request_gets_the_position_of_the_first_one() throws Exception {
         String holder = lease();
         String waiter = lease();
-        JsonObject first = take("jobs/f", holder);
-        JsonObject second = take("jobs/f", waiter);
+        JsonObject first = take("jobs/f", holder, "f1");
+        JsonObject second = take("jobs/f", waiter, "f2");
 
-        assertThat(take("jobs/f", holder)).isEqualTo(first);
-        assertThat(take("jobs/f", waiter)).isEqualTo(second);
+        assertThat(take("jobs/f", holder, "f1")).isEqualTo(first);
+        assertThat(take("jobs/f", waiter, "f2")).isEqualTo(second);
 
         assertThat(take("jobs/f", lease()).get("ahead").getAsInt()).isEqualTo(2);
     }
@@ -92,7 +97,7 @@ class LockRoutesTest {
     void concurrent_repeats_all_get_one_place() throws Exception {
         take("jobs/h", lease());
         String waiter = lease();
-        List<Callable<JsonObject>> repeats = Collections.nCopies(16, () -> take("jobs/h", waiter));
+        List<Callable<JsonObject>> repeats = Collections.nCopies(16, () -> take("jobs/h", waiter, "h"));
         ExecutorService threads = Executors.newCachedThreadPool();
         Set<JsonObject> responses = new HashSet<>();
 
@@ -104,7 +109,7 @@ class LockRoutesTest {
             threads.shutdown();
         }
 
-        assertThat(responses).containsExactly(take("jobs/h", waiter));
+        assertThat(responses).containsExactly(take("jobs/h", waiter, "h"));
         assertThat(take("jobs/h", lease()).get("ahead").getAsInt()).isEqualTo(2);
     }
 
@@ -112,17 +117,18 @@ class LockRoutesTest {
     void put_takes_the_text_from_a_json_body() throws Exception {
         String path = "/api/v1/locks/jobs/i?lease=" + lease();
 
-        JsonObject taken = ApiResponses.good(node.send("PUT", path, "{\"value\":\"ann\"}"));
+        JsonObject taken = ApiResponses.good(node.sendWithKey("PUT", path, "{\"value\":\"ann\"}", "i"));
 
-        assertThat(ApiResponses.good(node.send("POST", path, "ann"))).isEqualTo(taken);
+        assertThat(ApiResponses.good(node.sendWithKey("POST", path, "ann", "i"))).isEqualTo(taken);
+ assertThat(node.send("GET", "/api/v1/kv/" + taken.get("key").getAsString() + "?raw", "").body()).isEqualTo("ann");
     }
 
     @Test
     void requests_with_one_lease_and_different_texts_exclude_each_other() throws Exception {
         String path = "/api/v1/locks/jobs/g?lease=" + lease();
-        ApiResponses.good(node.send("POST", path, "thread 1"));
+        ApiResponses.good(node.sendWithKey("POST", path, "thread 1", "g1"));
 
-        JsonObject second = ApiResponses.good(node.send("POST", path, "thread 2"));
+        JsonObject second = ApiResponses.good(node.sendWithKey("POST", path, "thread 2", "g2"));
 
         assertThat(second.get("held").getAsBoolean()).isFalse();
     }
@@ -224,7 +230,7 @@ class LockRoutesTest {
         assertThat(ApiResponses.detail(send("GET", "x/99999999999999999999", "")))
                 .startsWith("a waiter is the name of a lock, a slash");
         assertThat(ApiResponses.detail(send("POST", "x", ""))).startsWith("a lock needs the parameter lease");
-        assertThat(ApiResponses.problem(send("POST", "x", "?lease=00000000000000aa")))
+        assertThat(ApiResponses.problem(node.sendWithKey("POST", "/api/v1/locks/x?lease=00000000000000aa", "", "x")))
                 .isEqualTo("410 lease-expired");
         assertThat(ApiResponses.detail(send("GET", "x", ""))).startsWith("a waiter is the name of a lock, a slash");
         assertThat(ApiResponses.detail(send("GET", "x/1", "?wait=soon"))).contains("'soon' is not a duration");

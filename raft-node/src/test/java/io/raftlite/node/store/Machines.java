@@ -25,7 +25,6 @@ final class Machines {
     static StoreMachine atVersion3() {
         ChangeHistory history = new ChangeHistory(HistoryBudget.ofHeap());
         return new StoreMachine(
-                new KeyValueMachine(history),
                 new StoreCapacity("A", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()),
                 history,
                 new StoreBudgets(),

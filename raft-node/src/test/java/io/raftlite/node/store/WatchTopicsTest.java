@@ -22,7 +22,7 @@ class WatchTopicsTest {
     private void open(String text, boolean isPrefix) {
         topics.open(new WatchScope(text, isPrefix))
                 .waiters()
-                .add(new WatchTopic.Waiter(0, true, new CompletableFuture<>()));
+                .add(new WatchTopic.Waiter(0, new CompletableFuture<>()));
     }
 
     @Test
@@ -41,7 +41,7 @@ class WatchTopicsTest {
     @Test
     void a_topic_stays_as_long_as_somebody_needs_it() {
         WatchScope scope = new WatchScope("a", true);
-        WatchTopic.Waiter waiting = new WatchTopic.Waiter(0, true, new CompletableFuture<>());
+        WatchTopic.Waiter waiting = new WatchTopic.Waiter(0, new CompletableFuture<>());
         topics.open(scope).waiters().add(waiting);
         topics.closeUnused(scope);
         assertThat(watchersOf("ab")).containsExactly("a");

@@ -57,28 +57,8 @@ class WatchesTest {
                 .index();
     }
 
-    private static void await(CompletableFuture<Long> deleted) throws Exception {
-        deleted.get(60, TimeUnit.SECONDS);
-    }
-
-    @Test
-    void who_waits_for_a_deletion_learns_of_the_first_one_after_its_index() throws Exception {
-        submit("SET a=1");
-        submit("DEL a");
-        long set = submit("SET a=2");
-        CompletableFuture<Long> deleted = watches.waits().whenDeleted("a", set, Duration.ofHours(1));
-        CompletableFuture<Long> other = watches.waits().whenDeleted("b", set, Duration.ofHours(1));
-        submit("SET a=3");
-        submit("SET b=1");
-        // Deletions are reported in order, so this shows that there was none before.
-        await(watches.waits().whenDeleted("a", set - 2, Duration.ofHours(1)));
-        assertThat(deleted).isNotDone();
-
-        submit("DEL a");
-
-        await(deleted);
-        await(watches.waits().whenDeleted("a", set, Duration.ofHours(1)));
-        assertThat(other).isNotDone();
+    private static void await(CompletableFuture<Long> changed) throws Exception {
+        changed.get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -102,24 +82,24 @@ class WatchesTest {
     void a_wait_that_has_ended_leaves_no_topic_behind() throws Exception {
         WatchTopics topics =
                 (WatchTopics) assertThat(watches).extracting("topics").actual();
-        CompletableFuture<Long> deleted = watches.waits().whenDeleted("a", submit("SET a=1"), Duration.ofHours(1));
+        CompletableFuture<Long> changed = watches.waits().whenChanged(new WatchScope("a", false), submit("SET a=1"), Duration.ofHours(1));
         Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !topics.isEmpty());
 
-        deleted.cancel(false);
+        changed.cancel(false);
 
         Awaitility.await().atMost(60, TimeUnit.SECONDS).until(topics::isEmpty);
     }
 
     @Test
-    void a_waiter_is_woken_when_the_history_no_longer_shows_the_deletion() throws Exception {
+    void a_long_poll_ends_when_its_node_stops() throws Exception {
         long set = submit("SET a=1");
-        CompletableFuture<Long> waiting = watches.waits().whenDeleted("a", set, Duration.ofHours(1));
+        CompletableFuture<Long> waiting = watches.waits().whenChanged(new WatchScope("a", false), set, Duration.ofHours(1));
         submit("SET b=1");
 
         node.close();
 
         await(waiting);
-        await(watches.waits().whenDeleted("a", set, Duration.ofHours(1)));
+        await(watches.waits().whenChanged(new WatchScope("a", false), set, Duration.ofHours(1)));
     }
 
     /** A follower with a full disk hears its leader, and gets no entries. */
