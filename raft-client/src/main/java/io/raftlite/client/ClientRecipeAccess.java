@@ -3,6 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.RecipeAccess;
 import io.raftlite.client.leases.LeaseShutdown;
+import io.raftlite.protocol.QueueQuery;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -10,7 +11,12 @@ import java.util.function.LongSupplier;
 final class ClientRecipeAccess extends RecipeAccess {
     @Override
     public Place takePlace(RaftClient client, String queue, String text, Lease lease, Duration atMost) {
-        return client.coordination().places().begin(queue, text, lease, atMost, /* isOfRecipe= */ true);
+        return client.coordination().places().begin(queue, text, lease, atMost, Place.Use.RECIPE);
+    }
+
+    @Override
+    public Place joinReaders(RaftClient client, String name, String text, Lease lease, Duration atMost) {
+        return client.coordination().places().begin(name + QueueQuery.HELD_BY, text, lease, atMost, Place.Use.READER);
     }
 
     @Override

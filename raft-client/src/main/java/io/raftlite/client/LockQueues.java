@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
-/** Adds waiters to lock queues. Each waiter has a thread and a connection, so their number is limited. */
+/** Adds waiters to lock queues. Through a proxy, each waiter has a thread and a connection, so their number is limited. */
 final class LockQueues {
     private static final int MAX_WAITING = 1_000;
     private static final Duration MAX_WAIT = Duration.ofDays(365);
@@ -36,7 +36,8 @@ final class LockQueues {
     }
 
     static String requireName(String queue) {
-        if (DOTS.matcher(StoreRequests.requirePlainKey(queue)).matches()) {
+        if (StoreRequests.requirePlainKey(queue).contains(".")
+                && DOTS.matcher(queue).matches()) {
             throw StoreRequests.invalid(
                     "the name '" + queue + "' has a part that is '.' or '..'", "choose another name");
         }
@@ -47,14 +48,14 @@ final class LockQueues {
     Place take(String queue, String text, Lease lease, Duration atMost) {
         long begunNanos = System.nanoTime();
         try {
-            return begin(queue, text, lease, atMost, /* isOfRecipe= */ false);
+            return begin(queue, text, lease, atMost, Place.Use.PROGRAM);
         } catch (RaftClientException refusal) {
             cluster.calls().measureAcquisition(begunNanos, refusal);
             throw refusal;
         }
     }
 
-    Place begin(String queue, String text, Lease lease, Duration atMost, boolean isOfRecipe) {
+    Place begin(String queue, String text, Lease lease, Duration atMost, Place.Use use) {
         requireName(queue);
         StoreRequests.requireText("text", text);
         Objects.requireNonNull(lease, "lease");
@@ -73,7 +74,7 @@ final class LockQueues {
                     ErrorCodes.OVERLOADED,
                     "wait for fewer locks at the same time, or use several clients");
         }
-        Place place = new Place(cluster, queue, text, lease, Durations.min(atMost, MAX_WAIT), isOfRecipe);
+        Place place = new Place(cluster, queue, text, lease, Durations.min(atMost, MAX_WAIT), use);
         place.begin(waiting::decrementAndGet);
         return place;
     }

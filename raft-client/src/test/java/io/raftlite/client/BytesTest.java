@@ -16,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands and queries for a state machine that is not the key-value store. */
 class BytesTest {
@@ -82,23 +80,20 @@ class BytesTest {
         assertThat(asked(READ, 0)).containsExactly(Command.of("?"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"9, first, 1", "8, second, 2"})
-    void a_read_waits_for_its_index_only_if_the_batch_has_seen_an_earlier_one(long index, String result, int requests) {
-        node.on(READ, each(ok("first", index, 1)), each(ok("second", 9, 1)));
+    @Test
+    void a_read_names_its_index_in_its_frame() {
+        node.on(READ, each(ok("first", 9, 1)));
 
         try (RaftClient client = client(true)) {
             ReadOptions options = new ReadOptions(Consistency.STALE, 9);
 
-            assertThat(client.read(bytes("?"), options).join().result()).isEqualTo(bytes(result));
+            assertThat(client.read(bytes("?"), options).join().result()).isEqualTo(bytes("first"));
         }
 
-        assertThat(node.received(READ))
-                .extracting(FakeNode.Received::pathAndQuery)
-                .isEqualTo(List.of(
-                                READ + "?consistency=stale&forward=false",
-                                READ + "?consistency=stale&minIndex=9&forward=false")
-                        .subList(0, requests));
+        assertThat(node.received(READ)).singleElement().satisfies(batch -> {
+            assertThat(batch.pathAndQuery()).isEqualTo(READ + "?consistency=stale&forward=false");
+            assertThat(FakeNode.frames(batch).getFirst().minIndex()).isEqualTo(9);
+        });
     }
 
     @Test

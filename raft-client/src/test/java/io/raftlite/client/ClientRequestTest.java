@@ -7,6 +7,7 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.CommandFrames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -33,12 +34,12 @@ class ClientRequestTest {
                 "\u0000\u001f ~\u007f",
                 "ä\u2028\uD83D\uDE00"
             })
-    void a_command_with_a_key_is_in_the_body_as_it_was_given_on_one_line(String command) {
-        ClientRequest request = StoreRequests.command(command, "key").alone();
-        String body = new String(request.content().orElseThrow().bytes(), StandardCharsets.UTF_8);
+    void a_command_with_a_key_is_in_its_frame_as_it_was_given(String command) {
+        CommandFrames.Command frame =
+                StoreRequests.command(command, "key").alone().frame();
 
-        assertThat(body).doesNotContain("\n");
-        assertThat(Json.string(Json.object(body).orElseThrow(), "command")).isEqualTo(command);
+        assertThat(frame.key()).isEqualTo("key");
+        assertThat(StandardCharsets.UTF_8.decode(frame.bytes()).toString()).isEqualTo(command);
     }
 
     @Test

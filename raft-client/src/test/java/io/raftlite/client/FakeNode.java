@@ -3,6 +3,7 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.raftlite.client.http.ClientSecurity;
 import io.raftlite.client.http.TimeoutOverride;
@@ -42,6 +43,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import okhttp3.HttpUrl;
 
@@ -132,16 +135,24 @@ public final class FakeNode implements AutoCloseable {
     private static final String SUBMIT = "/submit";
     private static final String CLUSTER = "/api/v1/cluster";
     private static final String BATCH = "/api/v1/submit-batch";
+    private static final String SESSIONS = "/api/v1/sessions";
+
+    /** The paths whose requests a client sends as frames. */
+    private static final String FRAMES = "((?<!/machine)/submit|/api/v1/txn|/api/v1/locks.*)";
+
+    private static final Pattern FRAMES_BELOW = Pattern.compile("(/.+)" + FRAMES);
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Received> received = new CopyOnWriteArrayList<>();
+    private final List<CommandFrames.Command> allFrames = new CopyOnWriteArrayList<>();
     private final List<String> keys = new CopyOnWriteArrayList<>();
     private final List<String> authorizations = new CopyOnWriteArrayList<>();
     private final List<String> incarnations = new CopyOnWriteArrayList<>();
     private final List<Integer> connections = new CopyOnWriteArrayList<>();
     private final Map<String, Queue<Response>> responses = new ConcurrentHashMap<>();
     private final Map<String, Function<Received, Response>> handlers = new ConcurrentHashMap<>();
+    private final Set<String> contexts = ConcurrentHashMap.newKeySet();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Semaphore arrived = new Semaphore(0);
     private volatile long pauseMillis;
@@ -155,10 +166,30 @@ public final class FakeNode implements AutoCloseable {
             throw new UncheckedIOException(failure);
         }
         server.setExecutor(threads);
-        on("/api/v1/sessions", new Response(200, "{\"session\":12}"));
-        server.createContext(BATCH, this::responseEach);
-        server.createContext(CLUSTER, this::describeCluster);
+        serveFrames("");
+        serve(CLUSTER, this::describeCluster);
         server.start();
+    }
+
+    private void serve(String path, HttpHandler handler) {
+        if (contexts.add(path)) {
+            server.createContext(path, handler);
+        }
+    }
+
+    /** Serves batches and sessions below a prefix, such as that of a group. */
+    private void serveFrames(String prefix) {
+        serve(prefix + BATCH, exchange -> responseEach(exchange, prefix));
+        if (!responses.containsKey(prefix + SESSIONS)) {
+            on(prefix + SESSIONS, new Response(200, "{\"session\":12}"));
+        }
+    }
+
+    private void serveFramesFor(String path) {
+        Matcher below = FRAMES_BELOW.matcher(path);
+        if (below.matches()) {
+            serveFrames(below.group(1));
+        }
     }
 
     /** Returns the settings of a client with long timeouts. Only a test of a timeout shortens one. */
@@ -268,9 +299,7 @@ public final class FakeNode implements AutoCloseable {
 
     /** Lets the requests for a path time out as they would in production. */
     public FakeNode timed(String path) {
-        TIMED_PATHS
-                .get(server.getAddress().getPort())
-                .addAll(path.equals(SUBMIT) || path.equals("/api/v1/txn") ? List.of(path, BATCH) : List.of(path));
+        TIMED_PATHS.get(server.getAddress().getPort()).addAll(List.of(path, path.replaceFirst(FRAMES + "$", BATCH)));
         return this;
     }
 
@@ -281,9 +310,9 @@ public final class FakeNode implements AutoCloseable {
 
     public FakeNode on(String path, Response... all) {
         Queue<Response> queue = new ArrayDeque<>(List.of(all));
-        if (responses.put(path, queue) == null && !path.equals(BATCH) && !path.equals(CLUSTER)) {
-            server.createContext(path, exchange -> respondInTurn(exchange, path));
-        }
+        responses.put(path, queue);
+        serve(path, exchange -> respondInTurn(exchange, path));
+        serveFramesFor(path);
         return this;
     }
 
@@ -308,6 +337,7 @@ public final class FakeNode implements AutoCloseable {
     /** Computes the response to each request for a path, on any thread. */
     public FakeNode serving(String path, Function<Received, Response> handler) {
         handlers.put(path, handler);
+        serveFramesFor(path);
         server.createContext(path, exchange -> {
             Received request = new Received(
                     exchange.getRequestMethod(), exchange.getRequestURI().toString(), read(exchange));
@@ -351,43 +381,62 @@ public final class FakeNode implements AutoCloseable {
      * Takes each command of a batch for a request of its own, unless a test says how to respond to batches. A response that
      * no node gives to a single command is for the whole batch.
      */
-    private void responseEach(HttpExchange exchange) throws IOException {
+    private void responseEach(HttpExchange exchange, String prefix) throws IOException {
         String pathAndQuery = exchange.getRequestURI().toString();
         String body = read(exchange);
-        List<ByteBuffer> frames = CommandFrames.split(ByteBuffer.wrap(body.getBytes(StandardCharsets.ISO_8859_1)));
-        if (!responses.containsKey(BATCH) && frames.stream().noneMatch(FakeNode::isPlain)) {
-            respondInBatch(exchange, frames.stream().map(frame -> ofStore(exchange, frame)));
+        List<CommandFrames.Command> frames = frames(body.getBytes(StandardCharsets.ISO_8859_1));
+        allFrames.addAll(frames);
+        frames.stream()
+                .map(CommandFrames.Command::key)
+                .filter(key -> !key.isEmpty())
+                .forEach(keys::add);
+        if (!responses.containsKey(prefix + BATCH) && frames.stream().noneMatch(frame -> isText(frame, prefix))) {
+            respondInBatch(exchange, frames.stream().map(frame -> ofStore(exchange, frame, prefix)));
             return;
         }
         note(exchange, pathAndQuery, body);
-        List<Command> commands = commands(body.getBytes(StandardCharsets.ISO_8859_1));
-        commands.forEach(
-                command -> received.add(new Received("POST", pathAndQuery.replace(BATCH, SUBMIT), command.json())));
-        if (responses.containsKey(BATCH)) {
-            response(exchange, next(BATCH));
+        frames.forEach(frame -> received.add(new Received(
+                "POST", pathAndQuery.replace(BATCH, SUBMIT), command(frame).json())));
+        if (responses.containsKey(prefix + BATCH)) {
+            response(exchange, next(prefix + BATCH));
             return;
         }
         respondInBatch(
-                exchange, frames.stream().map(frame -> isPlain(frame) ? next(SUBMIT) : ofStore(exchange, frame)));
+                exchange,
+                frames.stream()
+                        .map(frame ->
+                                isText(frame, prefix) ? next(prefix + SUBMIT) : ofStore(exchange, frame, prefix)));
     }
 
-    private static boolean isPlain(ByteBuffer frame) {
-        return CommandFrames.readCommand(frame.duplicate()).kind() == CommandFrames.Kind.PLAIN;
+    /** The read of a key counts as the text {@code GET key}, unless only listings have a script. */
+    private boolean isText(CommandFrames.Command frame, String prefix) {
+        return switch (frame.kind()) {
+            case PLAIN -> !(isScripted(prefix + FakeLocks.PATH) && FakeLocks.takes(frame));
+            case KEY -> isScripted(prefix + SUBMIT) || !isScripted(prefix + "/api/v1/kv");
+            case TRANSACTION, QUEUE -> false;
+        };
     }
 
-    private Response ofStore(HttpExchange exchange, ByteBuffer frame) {
-        return FakeStore.respond(CommandFrames.readCommand(frame.duplicate()), request -> {
+    private boolean isScripted(String path) {
+        return Stream.concat(responses.keySet().stream(), handlers.keySet().stream())
+                .anyMatch(known -> known.startsWith(path));
+    }
+
+    private Response ofStore(HttpExchange exchange, CommandFrames.Command frame, String prefix) {
+        Function<Received, Response> script = below -> {
+            Received request = new Received(below.method(), prefix + below.pathAndQuery(), below.body());
             note(exchange, request);
             String path = URI.create(request.pathAndQuery()).getPath();
-            if (handlers.containsKey(path)) {
-                return handlers.get(path).apply(request);
-            }
-            return responses.keySet().stream()
+            return Stream.concat(responses.keySet().stream(), handlers.keySet().stream())
                     .filter(path::startsWith)
                     .max(Comparator.comparingInt(String::length))
-                    .map(this::next)
+                    .map(known ->
+                            handlers.containsKey(known) ? handlers.get(known).apply(request) : next(known))
                     .orElse(new Response(404, ""));
-        });
+        };
+        return isScripted(prefix + FakeLocks.PATH) && FakeLocks.takes(frame)
+                ? FakeLocks.respond(frame, exchange.getRequestURI().getQuery(), script)
+                : FakeStore.respond(frame, script);
     }
 
     private void respondInBatch(HttpExchange exchange, Stream<Response> scripted) throws IOException {
@@ -411,19 +460,28 @@ public final class FakeNode implements AutoCloseable {
 
     /** Reads a batch that was received. */
     public static List<Command> commands(Received batch) {
-        return commands(batch.body().getBytes(StandardCharsets.ISO_8859_1));
+        return frames(batch.body().getBytes(StandardCharsets.ISO_8859_1)).stream()
+                .map(FakeNode::command)
+                .toList();
     }
 
-    private static List<Command> commands(byte[] batch) {
+    /** Returns the frames of a batch that was received. */
+    public static List<CommandFrames.Command> frames(Received batch) {
+        return frames(batch.body().getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static List<CommandFrames.Command> frames(byte[] batch) {
         return CommandFrames.split(ByteBuffer.wrap(batch)).stream()
                 .map(CommandFrames::readCommand)
-                .map(frame -> {
-                    String text = StandardCharsets.UTF_8.decode(frame.bytes()).toString();
-                    return frame.position()
-                            .map(at -> new Command(text, at.session(), at.sequence(), at.seen()))
-                            .orElse(Command.of(text));
-                })
                 .toList();
+    }
+
+    private static Command command(CommandFrames.Command frame) {
+        String text = (frame.kind() == CommandFrames.Kind.KEY ? "GET " : "")
+                + StandardCharsets.UTF_8.decode(frame.bytes().duplicate());
+        return frame.position()
+                .map(at -> new Command(text, at.session(), at.sequence(), at.seen()))
+                .orElse(Command.of(text));
     }
 
     private static byte[] frames(List<Response> responses) {
@@ -560,6 +618,11 @@ public final class FakeNode implements AutoCloseable {
     /** Returns for each request the client's port, by which its connection is known. */
     public List<Integer> connections() {
         return List.copyOf(connections);
+    }
+
+    /** Returns the frames for the store that came, in order. */
+    public List<CommandFrames.Command> frames() {
+        return List.copyOf(allFrames);
     }
 
     /** Returns the idempotency keys that came, in order. */

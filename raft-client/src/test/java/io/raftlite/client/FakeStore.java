@@ -5,6 +5,7 @@ import com.google.gson.JsonParser;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.keys.StoreRequests;
+import io.raftlite.client.older.TransactionJson;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Content;
@@ -81,17 +82,20 @@ final class FakeStore {
                 Json.has(json, "value") ? Optional.of(Content.of(Json.string(json, "value"))) : Optional.empty());
     }
 
-    private static Response done(Response scripted, ByteBuffer result) {
+    static Response done(Response scripted, ByteBuffer result) {
         byte[] bytes = new byte[result.remaining()];
         result.get(bytes);
         JsonObject json = Json.of("result", Base64.getEncoder().encodeToString(bytes));
         json.addProperty("isBase64", true);
         json.addProperty("index", Json.number(json(scripted), "index"));
         json.addProperty("term", Json.number(json(scripted), "term"));
+        if (Json.isTrue(json(scripted), "replayed")) {
+            json.addProperty("replayed", true);
+        }
         return new Response(200, json.toString()).ofDisks(scripted.disks());
     }
 
-    private static JsonObject json(Response response) {
+    static JsonObject json(Response response) {
         return JsonParser.parseString(response.body()).getAsJsonObject();
     }
 }

@@ -82,7 +82,9 @@ class PermitsTest {
         permit.close();
 
         assertThat(permit.isHeld()).isFalse();
-        assertThat(deleted()).containsExactly(LOCKS + "/reports/41", LOCKS + "/reports/held-by/41");
+        assertThat(deleted()).containsExactly(LOCKS + "/reports/41");
+        assertThat(node.received(LOCKS).getLast().body())
+                .isEqualTo("reports/00000000000000000041 reports/held-by/00000000000000000041");
     }
 
     @Test

@@ -178,7 +178,7 @@ class RaftClientTest {
 
     @Test
     void read_says_how_fresh_it_wants_the_response() {
-        first.on("/submit", ok("OK", 7, 2), ok("old", 6, 2), ok("1", 7, 2));
+        first.on("/submit", ok("OK", 7, 2), ok("1", 7, 2));
 
         try (RaftClient client = client(first.url())) {
             Applied write = client.submit("SET x=1").join();
@@ -191,10 +191,10 @@ class RaftClientTest {
         assertThat(first.received("/submit"))
                 .extracting(FakeNode.Received::pathAndQuery)
                 .containsExactly(
-                        "/submit?forward=false",
-                        "/submit?forward=false",
-                        "/submit?consistency=linearizable&minIndex=7&forward=false",
-                        "/submit?consistency=stale&forward=false");
+                        "/submit?forward=false", "/submit?forward=false", "/submit?consistency=stale&forward=false");
+        assertThat(first.received("/api/v1/submit-batch"))
+                .extracting(batch -> FakeNode.frames(batch).getFirst().minIndex())
+                .containsExactly(0L, 7L, 0L);
     }
 
     @Test

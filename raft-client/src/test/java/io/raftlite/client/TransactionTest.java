@@ -23,7 +23,7 @@ class TransactionTest {
     private static final String BATCH = "/api/v1/submit-batch";
     private static final Response DONE = new Response(
             200,
-            "{\"success\":true,\"results\":[{\"key\":\"a\",\"version\":41},{\"key\":\"d\",\"deleted\":true},"
+            "{\"success\":true,\"results\":[{\"key\":\"a\",\"version\":41},{\"key\":\"s\",\"version\":41},{\"key\":\"d\",\"deleted\":true},"
                     + "{\"key\":\"c\",\"value\":\"7\",\"version\":17},{\"key\":\"e\"}],\"index\":41,\"term\":3}");
 
     private final FakeNode node = new FakeNode();
@@ -62,19 +62,22 @@ class TransactionTest {
                 .set("s", "x y", Duration.ofSeconds(10))
                 .delete("d")
                 .get("c")
+                .get("e")
                 .submit()
                 .join();
 
         assertThat(node.received(PATH))
                 .extracting(Received::body)
-                .containsExactly("{\"if\":[{\"key\":\"a\",\"value\":\"100\"},{\"key\":\"b\",\"absent\":true},"
-                        + "{\"key\":\"c\",\"version\":17}],\"then\":[{\"set\":\"a\",\"value\":\"90\"},"
-                        + "{\"set\":\"s\",\"value\":\"x y\",\"ttl\":\"10s\"},{\"delete\":\"d\"},{\"get\":\"c\"}]}");
+                .containsExactly(
+                        "{\"if\":[{\"key\":\"a\",\"value\":\"100\"},{\"key\":\"b\",\"absent\":true},"
+                                + "{\"key\":\"c\",\"version\":17}],\"then\":[{\"set\":\"a\",\"value\":\"90\"},"
+                                + "{\"set\":\"s\",\"value\":\"x y\",\"ttl\":\"10000ms\"},{\"delete\":\"d\"},{\"get\":\"c\"},{\"get\":\"e\"}]}");
         assertThat(result.isDone()).isTrue();
         assertThat(result.index()).isEqualTo(41);
         assertThat(result.results())
                 .containsExactly(
                         new KeyState("a", Optional.empty(), 41),
+                        new KeyState("s", Optional.empty(), 41),
                         new KeyState("d", Optional.empty(), 0),
                         new KeyState("c", Optional.of("7"), 17),
                         new KeyState("e", Optional.empty(), 0));
@@ -116,14 +119,16 @@ class TransactionTest {
     void a_session_of_the_new_cluster_does_not_carry_a_version_of_the_old_one() {
         node.on("/api/v1/kv", new Response(200, "{\"items\":[]}").ofDisks("a b"))
                 .on("/api/v1/sessions", new Response(200, "{\"session\":12}").ofDisks("x y"))
-                .on(BATCH, broken())
                 .on(PATH, DONE.ofDisks("x y"));
         client.scan("", "", 1).join();
 
         assertThatThrownBy(client.transaction().ifVersion("c", 17).set("c", "1").submit()::join)
                 .hasCauseInstanceOf(Refused.class)
                 .hasMessageContaining("another cluster");
-        assertThat(node.received(BATCH)).isEmpty();
+        assertThat(node.frames())
+                .singleElement()
+                .matches(frame -> frame.position().isEmpty());
+        assertThat(node.incarnations()).containsExactly("a b");
     }
 
     @Test
@@ -133,7 +138,7 @@ class TransactionTest {
         assertThatThrownBy(client.transaction().set("a", "1").submit()::join)
                 .hasCauseInstanceOf(RaftClientException.OutcomeUnknown.class);
         assertThat(node.received(BATCH)).hasSize(2);
-        assertThat(node.received(PATH)).isEmpty();
+        assertThat(node.keys()).isEmpty();
     }
 
     @Test

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** The methods that take keys and values as separate arguments. */
 class TypedCallsTest {
+    private static final String TXN = "/api/v1/txn";
+    private static final FakeNode.Response DONE = new FakeNode.Response(200, "{\"results\":[],\"index\":7}");
+
     private final FakeNode node = new FakeNode();
     private final RaftClient client =
             FakeNode.settings(node.url()).sessions(false).build();
@@ -64,29 +67,25 @@ class TypedCallsTest {
     }
 
     @Test
-    void values_that_are_no_words_are_compared_at_a_path_of_their_own() {
-        node.on(
-                "/api/v1/compare-and-set",
-                ok("OK", 7, 2),
-                problem(412, "compare-failed", "applied", false),
-                ok("OK", 8, 2));
+    void values_that_are_no_words_are_compared_in_a_transaction() {
+        node.on(TXN, DONE, new FakeNode.Response(412, "{\"failed\":[{\"key\":\"x\"}]}"), DONE);
 
         assertThat(client.compareAndSet("x", "old text", "").join()).isTrue();
         assertThat(client.compareAndSet("x", "", "new").join()).isFalse();
         assertThat(client.setIfAbsent("x", "new text").join()).isTrue();
 
         assertThat(node.received("/"))
-                .extracting(FakeNode.Received::body)
+                .extracting(request -> request.body().replace('"', '\''))
                 .containsExactly(
-                        "{\"key\":\"x\",\"expected\":\"old text\",\"value\":\"\"}",
-                        "{\"key\":\"x\",\"expected\":\"\",\"value\":\"new\"}",
-                        "{\"key\":\"x\",\"value\":\"new text\"}");
+                        "{'if':[{'key':'x','value':'old text'}],'then':[{'set':'x','value':''}]}",
+                        "{'if':[{'key':'x','value':''}],'then':[{'set':'x','value':'new'}]}",
+                        "{'if':[{'key':'x','absent':true}],'then':[{'set':'x','value':'new text'}]}");
         assertThat(node.keys()).hasSize(3).doesNotHaveDuplicates();
     }
 
     @Test
     void comparison_whose_response_is_lost_is_sent_again_under_its_key() {
-        node.on("/api/v1/compare-and-set", broken(), ok("OK", 7, 2));
+        node.on(TXN, broken(), DONE);
 
         assertThat(client.setIfAbsent("lock", "mine").join()).isTrue();
 

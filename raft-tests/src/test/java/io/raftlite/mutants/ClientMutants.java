@@ -8,6 +8,7 @@ final class ClientMutants {
     private static final String ORDER = "without a fault, the writes of a thread keep their order";
     private static final String HELD = "nothing is held after its lease has expired";
     private static final String TOKENS = "the tokens of a lock rise";
+    private static final String EXCLUDES = "a reader and a writer exclude each other";
     private static final String QUEUES = "a queue empties when its users are gone";
     private static final String WATCHES = "a watch gets each change once, and caches converge";
     private static final String LEASES = "no default lease is lost while a majority works";
@@ -107,16 +108,35 @@ final class ClientMutants {
                                 + " open = batch.equals(open) ? null : open; } });",
                         HELD),
                 fault(
-                        "a repeated request for a lock is told that it is the first",
-                        "node/store/LockHandlers.java",
-                        "isFirst && !applied.replayed()",
-                        "isFirst || applied.replayed()",
+                        "a repeated request for a lock takes itself for the first",
+                        "client/Place.java",
+                        "joined == Joined.ALONE &&",
+                        "joined != Joined.BEHIND_A_KEY &&",
                         TOKENS),
                 fault(
-                        "each request for a place has a new idempotency key",
-                        "client/PlaceRequests.java",
-                        "if (keyed == null) {",
-                        "if (true) {",
+                        "a waiter is told that it is the first when the one before it gives up",
+                        "node/store/LockWaits.java",
+                        "Reply rank = Reply.decode(store.query(wait.query.duplicate()));",
+                        "Reply rank = new Reply(Reply.Outcome.OK, \"\", 0);",
+                        TOKENS),
+                fault("a reader sees no writer", "node/kv/LockQueue.java", "mayFollowWriter() ? 1 : 0", "0", EXCLUDES),
+                fault(
+                        "a writer waits for later readers, and not for earlier ones",
+                        "client/recipes/Permit.java",
+                        "holder.compareTo(own) < 0",
+                        "holder.compareTo(own) > 0",
+                        EXCLUDES),
+                fault(
+                        "each attempt to take a place has a new idempotency key",
+                        "client/calls/PersistentSender.java",
+                        "leader.sendEvenIfClosed(request)",
+                        "leader.sendEvenIfClosed(request.isKeyed() ? ClientRequest.transaction(io.raftlite.protocol.StoreTransaction.decode(request.frame().bytes())).keyed() : request)",
+                        QUEUES),
+                fault(
+                        "a place whose result is lost stays in its queue",
+                        "client/leases/PlaceRequests.java",
+                        "isResultLost && !endsWithLease ?",
+                        "false ?",
                         QUEUES),
                 fault(
                         "of the leases that end at the same time, only one expires",

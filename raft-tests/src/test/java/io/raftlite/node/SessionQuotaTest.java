@@ -2,10 +2,10 @@ package io.raftlite.node;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.raftlite.client.RaftClient;
-import io.raftlite.client.RaftClientException;
 import io.raftlite.client.recipes.ReadWriteLock;
 import io.raftlite.client.recipes.Registration;
 import io.raftlite.client.recipes.Semaphore;
@@ -13,6 +13,9 @@ import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.route.AccessRights;
 import io.raftlite.ports.FreePorts;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +41,7 @@ class SessionQuotaTest {
                 .data(directory.resolve("A"))
                 .build();
         try (RaftNode node = RaftNode.start(config);
+                HttpClient http = HttpClient.newHttpClient();
                 RaftClient client = RaftClient.builder()
                         .endpoints(List.of(address))
                         .token(token)
@@ -55,14 +59,21 @@ class SessionQuotaTest {
                 left -= step;
             }
 
-            assertThatThrownBy(() -> client.set("key", "value").join())
-                    .cause()
-                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refused -> {
-                        assertThat(refused.code()).isEqualTo("overloaded");
-                        assertThat(refused)
-                                .hasMessageStartingWith("the token 'shop' has used up its quota of 5000 sessions");
-                        assertThat(refused.hint()).contains("share one client");
-                    });
+            HttpResponse<String> refused = http.send(
+                    HttpRequest.newBuilder(address.resolve("/api/v1/sessions"))
+                            .header("Authorization", "Bearer " + token)
+                            .POST(HttpRequest.BodyPublishers.noBody())
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+            JsonObject problem = JsonParser.parseString(refused.body()).getAsJsonObject();
+            assertThat(problem.get("code").getAsString()).isEqualTo("overloaded");
+            assertThat(problem.get("detail").getAsString())
+                    .startsWith("the token 'shop' has used up its quota of 5000 sessions");
+            assertThat(problem.get("hint").getAsString()).contains("share one client");
+
+            // The Java client gives its writes idempotency keys instead.
+            client.set("key", "1").join();
+            assertThat(client.submit("INCR key").join().result()).isEqualTo("2");
             assertThat(client.transaction().set("key", "value").submit().join().isDone())
                     .as("a transaction needs no session, as in release 1.6")
                     .isTrue();

@@ -1,11 +1,11 @@
 package io.raftlite.sim;
 
-import io.raftlite.protocol.QueueQuery;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.Scan.Option;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.QueueQuery;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Condition;
@@ -149,8 +149,13 @@ final class StoreCommands {
         return switch ((int) random.between(0, 6)) {
             case 0 -> Query.get(key(random));
             case 1 -> new Scan(prefix, "", 20, Set.of()).encoded();
-            case 2 -> 
-                Query.queue(new QueueQuery(QueueQuery.Question.WAITERS_AHEAD, prefix.substring(0, prefix.length() - 1), random.between(1, 50), 0, ""));
+            case 2 ->
+                Query.queue(new QueueQuery(
+                        QueueQuery.Question.WAITERS_AHEAD,
+                        prefix.substring(0, prefix.length() - 1),
+                        random.between(1, 50),
+                        0,
+                        ""));
             case 3 -> Scan.of(key(random)).encoded();
             default -> scan(random).encoded();
         };

@@ -10,7 +10,14 @@ import java.util.List;
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 public enum ApiRoute {
     /** A batch waits only if it is a {@link QueueQuery}. */
-    SUBMIT_BATCH("/api/v1/submit-batch", List.of(), Trait.OF_GROUP, Trait.STORE_COMMAND, Trait.BATCHES, Trait.WAITS_IF_ASKED, Trait.WAITER_MAY_WRITE),
+    SUBMIT_BATCH(
+            "/api/v1/submit-batch",
+            List.of(),
+            Trait.OF_GROUP,
+            Trait.STORE_COMMAND,
+            Trait.BATCHES,
+            Trait.WAITS_IF_ASKED,
+            Trait.WAITER_MAY_WRITE),
     SUBMIT(ApiRoute.SUBMIT_PATH, List.of("success"), Trait.OF_GROUP, Trait.STORE_COMMAND, Trait.FORWARDED_TO_NODE),
     KEYS("/api/v1/kv", List.of("items"), Trait.OF_GROUP, Trait.STORE_COMMAND),
     KEY("/api/v1/kv/{key}", List.of("success", "index"), Trait.OF_GROUP, Trait.REST_IS_NAME),

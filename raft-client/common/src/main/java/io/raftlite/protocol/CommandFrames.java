@@ -1,7 +1,7 @@
 package io.raftlite.protocol;
 
-import java.nio.BufferUnderflowException;
 import io.raftlite.protocol.SessionWindow.Position;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One path of one group at a node, and the commands that wait for it. A batch has the commands of one destination. It is
  * guarded by the {@link NodeQueue} of the node.
+ *
+ * <p>The frames that travel alone have one destination. It never counts them as in flight, so each leaves at once.
  */
 public final class Destination {
     private static final int MAX_HTTP_BYTES = 1 << 20;
@@ -28,7 +30,7 @@ public final class Destination {
     private final HttpCaller caller;
     private final URI node;
     private final String path;
-    private final String target;
+    private final String groupPath;
     private final boolean hasToken;
     private final AttemptQueue waiting = new AttemptQueue();
     private final ArrayDeque<Flight> inFlight = new ArrayDeque<>();
@@ -62,7 +64,7 @@ public final class Destination {
         this.node = node;
         this.path = path;
         this.hasToken = caller.authorization(node).isPresent();
-        this.target = Endpoint.groupPath(node) + path;
+        this.groupPath = Endpoint.groupPath(node);
     }
 
     HttpCaller caller() {
@@ -77,17 +79,19 @@ public final class Destination {
         return node;
     }
 
-    String path() {
-        return path;
+    /** Returns the path and the query of a batch, below the address of the node. */
+    String path(Flight flight) {
+        return flight.isAlone() ? flight.attempts().getFirst().path() : path;
     }
 
     /** Returns the path below the port of the node, so with the group. */
-    String target() {
-        return target;
+    String target(Flight flight) {
+        return groupPath.concat(path(flight));
     }
 
     void add(Attempt attempt) {
-        boolean isBulky = bulk.isFor(attempt, !lacksStream && !attempt.forwards(), waiting.size());
+        boolean isBulky = !attempt.request().isAlone()
+                && bulk.isFor(attempt, !lacksStream && !attempt.forwards(), waiting.size());
         if (!(isBulky && bulk.offer(attempt, waiting.after(inFlight)))) {
             waiting.add(attempt);
         }
@@ -168,6 +172,9 @@ public final class Destination {
         while (bulk.isDue()) {
             due.add(bulk.take());
         }
+        while (!waiting.isEmpty() && waiting.first().request().isAlone()) {
+            due.add(Flight.alone(waiting.take(0, next -> false)));
+        }
         while (waitNanosInOrder(stream, window) <= 0) {
             AttemptQueue.Batch batch = waiting.take(stream == null ? MAX_HTTP_BYTES : BatchStream.MAX_BYTES, next -> {
                 isHeld = !mayFollow(next, stream);
@@ -183,7 +190,7 @@ public final class Destination {
         bulk.forget(flight.attempts());
         if (flight.isBulk()) {
             bulk.ended(flight, batch);
-        } else {
+        } else if (!flight.isAlone()) {
             inFlight.remove(flight);
             isHeld &= !inFlight.isEmpty();
             window.close(flight, batch);

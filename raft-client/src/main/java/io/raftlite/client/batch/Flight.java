@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 final class Flight {
     private enum Kind {
         IN_ORDER,
+        /** One frame that may wait at the node, so that it must not count in the {@link SendWindow}. */
+        ALONE,
         BULK,
         /** Of a {@link BulkLane} whose window is too small for it, so that it travels alone. */
         BULK_ALONE
@@ -34,13 +36,21 @@ final class Flight {
         return new Flight(batch, Kind.IN_ORDER, provenBytes, stream);
     }
 
+    static Flight alone(AttemptQueue.Batch batch) {
+        return new Flight(batch, Kind.ALONE, 0, null);
+    }
+
     static Flight ofBulk(AttemptQueue.Batch batch, boolean fitsWindow, long provenBytes) {
         return new Flight(batch, fitsWindow ? Kind.BULK : Kind.BULK_ALONE, provenBytes, null);
     }
 
     /** Returns whether it is of a {@link BulkLane}. */
     boolean isBulk() {
-        return kind != Kind.IN_ORDER;
+        return kind == Kind.BULK || kind == Kind.BULK_ALONE;
+    }
+
+    boolean isAlone() {
+        return kind == Kind.ALONE;
     }
 
     boolean isSideBySide() {

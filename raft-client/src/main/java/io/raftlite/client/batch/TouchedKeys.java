@@ -46,6 +46,7 @@ final class TouchedKeys {
                     add(step.key(), !step.action().isRead());
                 }
             }
+            case QUEUE -> isAny = true;
             case PLAIN -> {
                 Matcher text = ONE_KEY.matcher(
                         StandardCharsets.ISO_8859_1.decode(bytes.limit(Math.min(bytes.limit(), HEAD_BYTES))));

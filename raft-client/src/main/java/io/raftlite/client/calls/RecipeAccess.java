@@ -30,6 +30,12 @@ public abstract class RecipeAccess {
     /** Like {@link RaftClient#takePlace}, but the place neither reports its failure nor counts as held by itself. */
     public abstract Place takePlace(RaftClient client, String queue, String text, Lease lease, Duration atMost);
 
+    /**
+     * Takes a place among the holders of a read-write lock. It is {@linkplain Place#first first} if no writer came before it. Otherwise it
+     * fails at once with {@code lock-held}, and is removed.
+     */
+    public abstract Place joinReaders(RaftClient client, String name, String text, Lease lease, Duration atMost);
+
     /** Gives a place the grace of {@link RaftClient#closeAtExit(Duration)}. Returns false if the place is lost. */
     public abstract boolean hold(Place place);
 

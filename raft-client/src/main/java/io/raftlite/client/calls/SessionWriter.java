@@ -37,8 +37,11 @@ import org.slf4j.LoggerFactory;
 final class SessionWriter extends BoundedSendQueue {
     static final int MAX_WAITING = 4_096;
 
-    /** The code for a write whose versions are of another incarnation than the session. A batch can name only one of both. */
-    static final String OTHER_INCARNATION = "other-incarnation";
+    /**
+     * The code for a write that no session can take, so that it needs an idempotency key. Either the token has no session left, or the
+     * versions in the write are of another incarnation than the session, and a batch can name only one of both.
+     */
+    static final String NOT_NUMBERED = "not-numbered";
 
     /**
      * The codes that mean that a session is over. A command that still waits for its response cannot be seen already,
@@ -50,8 +53,8 @@ final class SessionWriter extends BoundedSendQueue {
     private static final Logger logger = LoggerFactory.getLogger(SessionWriter.class);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** How long no further session is requested after one could not be opened. */
-    private static final Duration FURTHER_BACKOFF = Duration.ofSeconds(10);
+    /** How long no session is requested after one was refused. */
+    private static final Duration BACKOFF = Duration.ofSeconds(10);
 
     /** A write with its number. */
     private record Numbered(Waiting write, OpenSession session, long sequence, long sentNanos) {}
@@ -70,6 +73,7 @@ final class SessionWriter extends BoundedSendQueue {
     private long expiries;
     private boolean isOpeningFurther;
     private long furtherDueNanos;
+    private long quotaDueNanos;
 
     /**
      * @param sender opens the sessions; a write may have the sender of its own client
@@ -92,6 +96,7 @@ final class SessionWriter extends BoundedSendQueue {
         this.clock = clock;
         this.limit = new InFlightLimit(clock.getAsLong());
         this.furtherDueNanos = clock.getAsLong();
+        this.quotaDueNanos = furtherDueNanos;
     }
 
     synchronized long expiries() {
@@ -113,11 +118,14 @@ final class SessionWriter extends BoundedSendQueue {
     @Override
     @Nullable
     Runnable nextStep() {
+        long now = clock.getAsLong();
         if (sessions.isEmpty() && !isOpening) {
+            if (now - quotaDueNanos < 0) {
+                return refuse(dequeue());
+            }
             isOpening = true;
             return this::open;
         }
-        long now = clock.getAsLong();
         OpenSession session = sessions.choose(limit.windows(), now);
         if (session == null) {
             return null;
@@ -126,9 +134,7 @@ final class SessionWriter extends BoundedSendQueue {
         Optional<KnownIncarnation> ofVersions = write.request().incarnation();
         if (ofVersions.isPresent()
                 && !ofVersions.get().isSameCluster(session.incarnation().disks())) {
-            return () -> fail(
-                    List.of(write),
-                    _ -> new Refused("the session is of another cluster; nothing was done", OTHER_INCARNATION, ""));
+            return refuse(write);
         }
         SessionWindow.Position position = sessions.number(session);
         Numbered next = new Numbered(write, session, position.sequence(), now);
@@ -137,6 +143,11 @@ final class SessionWriter extends BoundedSendQueue {
         return then(
                 write.sender().send(request, write.deadline()),
                 (response, failure) -> completed(next, response, failure));
+    }
+
+    private static Runnable refuse(Waiting write) {
+        return () -> write.response()
+                .completeExceptionally(new Refused("no session takes this write; nothing was done", NOT_NUMBERED, ""));
     }
 
     private void open() {
@@ -155,17 +166,13 @@ final class SessionWriter extends BoundedSendQueue {
             notOpened = reason != null && isTransient(reason) ? reason : null;
             if (reason == null) {
                 sessions.add(new OpenSession(id, incarnation));
+            } else if (reason.code().equals(LeaderRequest.SESSION_QUOTA)) {
+                quotaDueNanos = clock.getAsLong() + BACKOFF.toNanos();
             } else if (!isTransient(reason)) {
                 refused = takeAll();
             }
         }
-        if (reason != null) {
-            RaftClientException shown = reason.code().equals(LeaderRequest.SESSION_QUOTA)
-                    ? new Refused(String.valueOf(reason.getMessage()), ErrorCodes.OVERLOADED, reason.hint())
-                    : reason;
-            // A frame of the store keeps the code, because it has a fallback that needs no session.
-            fail(refused, write -> write.request().isStoreFrame() ? reason : shown);
-        }
+        fail(refused, _ -> reason);
         advance();
     }
 
@@ -266,7 +273,7 @@ final class SessionWriter extends BoundedSendQueue {
         synchronized (this) {
             isOpeningFurther = false;
             if (id <= 0) {
-                furtherDueNanos = clock.getAsLong() + FURTHER_BACKOFF.toNanos();
+                furtherDueNanos = clock.getAsLong() + BACKOFF.toNanos();
             } else if (sessions.isOf(incarnation)) {
                 sessions.add(new OpenSession(id, incarnation));
             }

@@ -51,7 +51,7 @@ final class ElectCommand extends Subcommand {
     public Integer call() {
         CompletableFuture<Integer> end = new CompletableFuture<>();
         try (GracefulExit exit = new GracefulExit(() -> end.complete(ExitCode.UNAVAILABLE));
-                CommandContext context = root().openWithSessions();
+                CommandContext context = root().openForLock();
                 LeaderElection election = campaign(context.client(), end)) {
             warnIfUnavailable(context, end);
             return CommandContext.await(end);

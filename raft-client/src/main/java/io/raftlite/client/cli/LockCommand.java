@@ -60,7 +60,7 @@ final class LockCommand extends Subcommand {
     @Override
     public Integer call() throws InterruptedException {
         try (GracefulExit exit = new GracefulExit(Thread.currentThread()::interrupt);
-                CommandContext context = root().openWithSessions()) {
+                CommandContext context = root().openForLock()) {
             ChildProcess child =
                     new ChildProcess(command, root().childVariables(), StopSchedule.underLease(context.client(), ttl));
             AtomicBoolean isLost = new AtomicBoolean();

@@ -292,7 +292,16 @@ final class RaftClientCommand implements Callable<Integer> {
 
     /** Creates a client that uses a session, for a long-running command that works on one cluster or group. */
     CommandContext openWithSessions() {
-        CommandContext context = open(true);
+        return openSingle(/* sessions= */ true);
+    }
+
+    /** Creates a client for one lock. A session would count against a quota for an hour, so its few writes get idempotency keys. */
+    CommandContext openForLock() {
+        return openSingle(/* sessions= */ false);
+    }
+
+    private CommandContext openSingle(boolean sessions) {
+        CommandContext context = open(sessions);
         AllGroups.requireSingleGroup(context);
         return context;
     }

@@ -115,7 +115,7 @@ public record NodeResponse(
     }
 
     /** Creates the response to a successful command of a batch. */
-    static NodeResponse done(URI from, Done result) {
+    public static NodeResponse done(URI from, Done result) {
         return new NodeResponse(from, OK, "", NO_JSON, Optional.of(result), List.of());
     }
 

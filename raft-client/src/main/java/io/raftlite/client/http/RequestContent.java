@@ -13,7 +13,6 @@ import java.util.Objects;
 @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
 public record RequestContent(String type, byte[] bytes, String method, boolean isReadingWrite) {
     public static final String JSON = "application/json";
-    static final String TEXT = "text/plain; charset=utf-8";
     public static final String BYTES = "application/octet-stream";
 
     RequestContent(String type, byte[] bytes) {

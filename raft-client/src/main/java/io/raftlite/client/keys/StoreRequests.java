@@ -3,10 +3,7 @@ package io.raftlite.client.keys;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Applied;
 import io.raftlite.client.KeyPage;
-import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
-import io.raftlite.client.RaftClientException.No;
-import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
@@ -18,10 +15,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates requests for the key-value store, and reads its responses.
@@ -56,35 +50,12 @@ public final class StoreRequests {
         return request.keyed(idempotencyKey);
     }
 
-    public static ClientRequest set(String key, String value) {
-        return ClientRequest.command("SET " + requirePlainKey(key) + "=" + requireText("value", value));
-    }
-
-    public static ClientRequest delete(String key) {
-        return ClientRequest.command("DEL " + requirePlainKey(key));
-    }
-
-    /** Both values must be words. */
-    public static ClientRequest compareAndSet(String key, String expected, String value) {
-        return ClientRequest.command("CAS " + requirePlainKey(key) + " " + requireText("expected value", expected) + " "
-                + requireText("new value", value));
-    }
-
-    public static ClientRequest compareAndSet(String key, Optional<String> expected, String value) {
+    /** Creates a request for the route of compare-and-set. */
+    static ClientRequest compareAndSet(String key, String expected, String value) {
         JsonObject body = Json.of("key", key);
-        expected.ifPresent(text -> body.addProperty("expected", text));
+        body.addProperty("expected", expected);
         body.addProperty("value", value);
-        return ClientRequest.post(ApiRoute.COMPARE_AND_SET, body)
-                .keyed(UUID.randomUUID().toString());
-    }
-
-    public static ClientRequest increment(String key, long by) {
-        return ClientRequest.command("INCR " + requirePlainKey(key) + " " + by);
-    }
-
-    /** Uses a command, because a path cannot contain every key: {@code ..} would lead to another path. */
-    public static ClientRequest get(String key) {
-        return ClientRequest.command("GET " + requirePlainKey(key));
+        return ClientRequest.post(ApiRoute.COMPARE_AND_SET, body).keyed();
     }
 
     public static ClientRequest scan(String prefix, String after, int limit, String parameters) {
@@ -102,11 +73,6 @@ public final class StoreRequests {
 
     public static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
-    /** Returns whether a text command can have a key. Others are left to {@link #requireKey}. */
-    public static boolean isPlain(@Nullable String key) {
-        return key == null || key.isEmpty() || Keys.isPlain(key);
     }
 
     public static String requireKey(String key) {
@@ -152,24 +118,6 @@ public final class StoreRequests {
         CommandFrames.Done done = response.done().orElseThrow();
         String value = StandardCharsets.UTF_8.decode(done.bytes().duplicate()).toString();
         return new Applied(value, done.index(), done.term(), done.replayed());
-    }
-
-    public static long number(NodeResponse response) {
-        return Long.parseLong(applied(response).result());
-    }
-
-    /** Returns empty if the key has no value; throws any other rejection. */
-    public static <T> Optional<T> nothing(No no) {
-        if (no.code().equals(ErrorCodes.NOT_FOUND)) {
-            return Optional.empty();
-        }
-        throw no;
-    }
-
-    /** Throws the failure of a compare-and-set again. A binary value is no error there: it differs from every text. */
-    public static NodeResponse binaryIsUnequal(Throwable failure) {
-        RaftClientException reason = ClientFutures.toClientException(failure);
-        throw reason.code().equals(ErrorCodes.NOT_TEXT) ? new No("NO", ErrorCodes.COMPARE_FAILED, "") : reason;
     }
 
     public static KeyPage page(JsonObject json) {

@@ -2,6 +2,7 @@ package io.raftlite.client.keys;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ErrorCodes;
@@ -28,17 +29,20 @@ public final class StoreValues {
 
     public static String text(String key, byte[] value) {
         Content content = Content.of(value);
-        requireText(key, content.isBinary());
+        if (content.isBinary()) {
+            throw new Refused(notText(key), ErrorCodes.NOT_TEXT, Advice.BYTES);
+        }
         return content.text();
     }
 
     /** Refuses to show a binary value to a reader of text. */
     public static void requireText(String key, boolean isBinary) {
         if (isBinary) {
-            throw new Refused(
-                    "the value of the key '" + key + "' is binary, not text",
-                    ErrorCodes.NOT_TEXT,
-                    "read it with bytes() or getBytes()");
+            throw new Refused(notText(key), ErrorCodes.NOT_TEXT, "read it with bytes() or getBytes()");
         }
+    }
+
+    private static String notText(String key) {
+        return "the value of the key '" + key + "' is binary, not text";
     }
 }

@@ -1,5 +1,5 @@
 /**
- * The requests and responses of the key-value store.
+ * The calls for the key-value store. {@link KeyCalls} sends each as one frame; the other classes check arguments and read listings.
  *
  * <p>Internal: it may change with every version.
  */

@@ -406,7 +406,7 @@ public final class LeaseRenewer {
     }
 
     /**
-     * Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL or may block a lock. A lost one is revoked too,
+     * Ends a lease with its last user. A shared one stays for the next user, until it has been unused for a TTL. A lost one is revoked too,
      * because the cluster does not count the time of an outage. Nobody waits for a lost or shared one, unless the client is closed.
      */
     CompletableFuture<?> release(LeaseState lease, LeaseUser user) {
@@ -417,8 +417,7 @@ public final class LeaseRenewer {
             lease.usedUntil(System.nanoTime());
             boolean isLost = !all.containsKey(lease.id());
             isAwaited = !lease.isShared() && !isLost;
-            if (lease.holders > 0
-                    || (lease.isShared() && !isLost && lease.blockedQueues.isEmpty() && !lease.owner.isClosed())) {
+            if (lease.holders > 0 || (lease.isShared() && !isLost && !lease.owner.isClosed())) {
                 return CompletableFuture.completedFuture(null);
             }
             all.remove(lease.id());
@@ -440,30 +439,20 @@ public final class LeaseRenewer {
         return lease.opened().thenCompose(open -> connections.delayClose(LeaseRequests.end(lease)));
     }
 
-    synchronized void countPlaces(LeaseState lease, int change) {
-        lease.places += change;
+    synchronized void add(LeaseState lease, PlaceRequests place) {
+        lease.places.add(place);
+    }
+
+    synchronized void remove(LeaseState lease, PlaceRequests place) {
+        lease.places.remove(place);
+    }
+
+    synchronized List<PlaceRequests> places(LeaseState lease) {
+        return List.copyOf(lease.places);
     }
 
     synchronized void stopSharing(LeaseState lease) {
         shared.remove(lease);
-    }
-
-    void markBlocking(LeaseState lease, String queue) {
-        synchronized (this) {
-            if (!lease.isShared()) {
-                return;
-            }
-            lease.blockedQueues.add(queue);
-            stopSharing(lease);
-            if (lease.holders == 0) {
-                all.remove(lease.id());
-            }
-        }
-        var _ = revokeIfReleased(lease);
-    }
-
-    synchronized boolean isBlocking(LeaseState lease, String queue) {
-        return lease.blockedQueues.contains(queue);
     }
 
     synchronized List<LeaseUser> users(LeaseState lease) {

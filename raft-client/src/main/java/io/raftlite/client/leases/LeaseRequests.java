@@ -15,6 +15,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
+import io.raftlite.client.text.Keys;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Timer;
 import io.raftlite.protocol.ApiRoute;
@@ -206,8 +207,7 @@ final class LeaseRequests {
 
     /** Many keys are better read in a batch. */
     private static String check(List<String> keys) {
-        String text = StoreRequests.encode(
-                keys.stream().filter(StoreRequests::isPlain).collect(Collectors.joining(" ")));
+        String text = StoreRequests.encode(keys.stream().filter(Keys::isPlain).collect(Collectors.joining(" ")));
         return "?check=" + (text.length() <= MAX_CHECKED_CHARACTERS ? text : "");
     }
 
@@ -218,22 +218,15 @@ final class LeaseRequests {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether a key exists, or fails. The reads of many plain keys share a batch. */
+    /** Returns whether a key exists, or fails. */
     CompletableFuture<Boolean> exists(String key, Duration ttl) {
         Deadline deadline = Deadline.in(Durations.min(ttl, leader.deadline().timeout()));
-        if (StoreRequests.isPlain(key)) {
-            return leader.send(StoreRequests.get(key), deadline, MAX_ATTEMPT)
-                    .thenApply(response -> true)
-                    .exceptionallyCompose(failure -> switch (ClientFutures.toClientException(failure)
-                            .code()) {
-                        case ErrorCodes.NOT_FOUND -> CompletableFuture.completedFuture(false);
-                        case ErrorCodes.NOT_TEXT -> CompletableFuture.completedFuture(true);
-                        default -> CompletableFuture.failedFuture(failure);
-                    });
-        }
-        return leader.send(StoreRequests.scan(key, "", 1, ""), deadline, MAX_ATTEMPT)
-                .thenApply(response -> StoreRequests.page(response.json()).items().stream()
-                        .anyMatch(item -> item.key().equals(key)));
+        return leader.send(ClientRequest.value(key), deadline, MAX_ATTEMPT)
+                .thenApply(response -> true)
+                .exceptionallyCompose(failure ->
+                        ClientFutures.toClientException(failure).code().equals(ErrorCodes.NOT_FOUND)
+                                ? CompletableFuture.completedFuture(false)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /**

@@ -2,7 +2,6 @@ package io.raftlite.client.leases;
 
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -49,14 +48,11 @@ final class LeaseState {
     boolean isRevoked;
     long openByNanos;
 
-    /** The lock queues in which it may have a place with an unknown token. Only its end removes such a place. */
-    final Set<String> blockedQueues = new HashSet<>();
-
     /** The users that have not closed it. One that has lost it may still work under it. */
     int holders;
 
     /** The places that are not removed yet. A lock closes its lease before its place. */
-    int places;
+    final Set<PlaceRequests> places = new LinkedHashSet<>();
 
     /** The client that uses it, or has used it last. */
     volatile LeaseOwner owner;
@@ -198,7 +194,7 @@ final class LeaseState {
 
     /** Returns whether nothing of its owner depends on it, so that another handle may take it. */
     boolean isFree() {
-        return holders == 0 && places == 0;
+        return holders == 0 && places.isEmpty();
     }
 
     void usedUntil(long nowNanos) {

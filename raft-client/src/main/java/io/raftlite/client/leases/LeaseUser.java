@@ -218,24 +218,23 @@ public final class LeaseUser {
         return state.isAbandoned() || state.isOver(System.nanoTime());
     }
 
-    /** Counts a place that begins, or that is removed. */
-    public void countPlaces(int change) {
-        leases.countPlaces(state, change);
+    /** Adds a place to those of the whole lease, until it is {@linkplain #onRemoved removed} from its queue. */
+    void onBegun(PlaceRequests place) {
+        leases.add(state, place);
+    }
+
+    void onRemoved(PlaceRequests place) {
+        leases.remove(state, place);
+    }
+
+    /** Returns the places of all users of the lease that may be in a queue. */
+    List<PlaceRequests> allPlaces() {
+        return leases.places(state);
     }
 
     /** Gives the lease no further users, so that it ends after the present ones. */
     public void stopSharing() {
         leases.stopSharing(state);
-    }
-
-    /** Records that a place with an unknown token may be in a queue. A shared lease then gets no further users, and the last one revokes it. */
-    public void markBlocking(String queue) {
-        leases.markBlocking(state, queue);
-    }
-
-    /** Returns whether the lease is shared, and {@linkplain #markBlocking may block} a queue. */
-    public boolean isBlocking(String queue) {
-        return leases.isBlocking(state, queue);
     }
 
     /** Renews the lease at once, to find out whether the cluster still has it. */

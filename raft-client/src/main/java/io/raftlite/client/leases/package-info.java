@@ -8,6 +8,7 @@
  *   {@link LeaseRequests}  sends those requests
  *   {@link LeaseOwner}     the leases of one client, which are lost when it closes
  *   {@link LeaseShutdown}  ends them when the JVM exits
+ *   {@link PlaceRequests}  takes, polls and removes a waiter of a lease in the queue of a lock
  * </pre>
  *
  * <p>Internal: it may change with every version.

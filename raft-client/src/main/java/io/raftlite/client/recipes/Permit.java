@@ -1,12 +1,18 @@
 package io.raftlite.client.recipes;
 
+import static io.raftlite.protocol.QueueQuery.HELD_BY;
+import static io.raftlite.protocol.QueueQuery.SHARED;
+
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.KeyPage;
 import io.raftlite.client.Lease;
 import io.raftlite.client.Place;
+import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.Watch;
 import io.raftlite.client.callbacks.ProgramFuture;
+import io.raftlite.client.calls.RecipeAccess;
 import io.raftlite.client.recipes.Acquisition.Mode;
+import io.raftlite.client.text.ClientCodes;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -30,16 +37,15 @@ import java.util.regex.Pattern;
  *
  * <p>The first waiter counts the holders. A later one need not wait if only shared waiters are ahead of it, and there
  * is a permit for each of them too. So of any holders, the one that queued last has counted all others. Writers do not mark their queue entries as shared, so nobody passes them, and they pass nobody.
+ *
+ * <p>A reader first tries a shorter way. It joins the holders at once, and then asks whether a writer with a smaller token is in the queue. If so,
+ * it leaves again, and joins the queue. A writer waits only for holders with smaller tokens, so of any reader and writer, the later one yields.
  */
 public final class Permit implements AutoCloseable {
-    private static final String HELD_BY = "/held-by";
     static final String HOLDERS = HELD_BY + "/";
 
     /** The number of permits of a read lock. */
     static final int READERS = Integer.MAX_VALUE;
-
-    /** The suffix that marks a queue entry as waiting for a permit, not for an exclusive lock. */
-    private static final String SHARED = " (shared)";
 
     private static final Pattern NUMBER = Pattern.compile("\\d{20}");
     private static final int PAGE_SIZE = 1_000;
@@ -60,8 +66,15 @@ public final class Permit implements AutoCloseable {
             Lease lease = call.client.sharedLease(RecipeSupport.TTL);
             Place place = null;
             try {
-                place = call.takePlace(call.process + SHARED, lease, RecipeSupport.MAX_WAIT);
-                enter(call, place, lease, permits);
+                if (permits == READERS) {
+                    place = RecipeAccess.get()
+                            .joinReaders(call.client, call.name, call.process, lease, RecipeSupport.MAX_WAIT);
+                }
+                if (place == null || !followsNoWriter(call, place)) {
+                    place = call.takePlace(call.process + SHARED, lease, RecipeSupport.MAX_WAIT);
+                    enter(call, place, lease, permits);
+                }
+                lease.requireKey(call.name + HOLDERS + RecipeSupport.number(call.await(place.taken())));
                 call.confirm(place);
                 return new Permit(lease, place, permits == READERS ? call.hold(Mode.READ, lease) : () -> {});
             } catch (Throwable failure) {
@@ -70,6 +83,20 @@ public final class Permit implements AutoCloseable {
                 throw failure;
             }
         });
+    }
+
+    private static boolean followsNoWriter(Acquisition call, Place reader) {
+        try {
+            call.await(reader.first());
+            return true;
+        } catch (Unavailable failure) {
+            if (!failure.code().equals(ClientCodes.LOCK_HELD)) {
+                throw failure;
+            }
+            // The removal has begun. This lets the client's close wait for it.
+            var _ = reader.closeAsync();
+            return false;
+        }
     }
 
     private static void enter(Acquisition call, Place place, Lease lease, int permits) {
@@ -81,7 +108,7 @@ public final class Permit implements AutoCloseable {
             }
             if (RecipeSupport.completesWithin(place.first(), call.waitNanos())) {
                 call.await(place.first());
-                awaitFewerHolders(call, lease, permits);
+                awaitFewerHolders(call, lease, permits, holder -> true);
             } else if (!maySkipQueue(call, number, permits)) {
                 throw call.stillHeld();
             }
@@ -89,7 +116,6 @@ public final class Permit implements AutoCloseable {
         if (!call.await(place.moveTo(call.name + HELD_BY, call.process))) {
             throw call.lost();
         }
-        lease.requireKey(call.name + HOLDERS + number);
     }
 
     /** Returns whether the waiter with this number may take a permit without being first in the queue. */
@@ -128,8 +154,15 @@ public final class Permit implements AutoCloseable {
         return holders.next().isEmpty() && others.size() < permits;
     }
 
-    /** Waits for fewer than {@code permits} holders. The caller is first in the queue, and must recheck that after. */
-    static void awaitFewerHolders(Acquisition call, Lease lease, int permits) {
+    /** Waits until the readers that came before a writer have left. The writer is first in the queue, and must recheck that after. */
+    static void awaitReaders(Acquisition call, Lease lease, long writerToken) {
+        // A later reader has only a brief key, which must not refuse a writer that does not wait.
+        String own = call.name + HOLDERS + RecipeSupport.number(writerToken);
+        awaitFewerHolders(call, lease, 1, holder -> holder.compareTo(own) < 0);
+    }
+
+    /** Waits until fewer than {@code permits} keys of holders count. */
+    private static void awaitFewerHolders(Acquisition call, Lease lease, int permits, Predicate<String> counts) {
         if (permits == READERS) {
             return;
         }
@@ -149,7 +182,7 @@ public final class Permit implements AutoCloseable {
                     throw call.stillHeld();
                 }
                 KeyChange change = event.orElseThrow(call::lost);
-                if (change.bytes().isPresent()) {
+                if (change.bytes().isPresent() && counts.test(change.key())) {
                     holders.add(change.key());
                 } else {
                     holders.remove(change.key());

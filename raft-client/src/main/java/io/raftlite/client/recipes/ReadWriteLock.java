@@ -50,7 +50,7 @@ public final class ReadWriteLock {
         Acquisition call = new Acquisition(client, name, atMost);
         call.refuseIfHeld(Mode.READ, " to read, and a read lock cannot be upgraded");
         return Lock.acquire(call, RecipeSupport.TTL, (place, lease) -> {
-            Permit.awaitFewerHolders(call, lease, 1);
+            Permit.awaitReaders(call, lease, call.await(place.first()));
             // The clock of a suspended machine may not have noticed that the lease expired, so ask the cluster.
             if (!call.await(place.transaction().get(name + Permit.HOLDERS).submit())
                     .isDone()) {

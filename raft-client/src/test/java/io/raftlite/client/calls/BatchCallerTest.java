@@ -89,7 +89,7 @@ class BatchCallerTest {
             handles.get(2).close();
             gate.countDown();
 
-            assertThat(results.get(3).join().result()).isEqualTo("third");
+            assertThat(results.get(3).join().index()).isEqualTo(3);
             assertThatThrownBy(results.get(2)::join).hasMessageContaining("closed; nothing was done");
         }
 
@@ -117,33 +117,30 @@ class BatchCallerTest {
     }
 
     @Test
-    void commands_with_keys_join_batches_after_a_small_result() {
-        node.on(BATCH, each(ok("batched", 2, 1))).on("/submit", ok("single", 1, 1));
-        gate.countDown();
+    void commands_of_the_store_with_keys_share_batches() {
+        node.on(BATCH, ALONE, each(ok("second", 2, 1), ok("third", 3, 1)));
 
         try (RaftClient client = client()) {
-            assertThat(client.submit("INCR n", "a").join().result()).isEqualTo("single");
-            assertThat(client.submit("INCR n", "b").join().result()).isEqualTo("batched");
+            List<CompletableFuture<Applied>> results = Stream.of("a", "b", "c")
+                    .map(key -> client.submit("INCR n", key))
+                    .toList();
+            gate.countDown();
+
+            assertThat(results)
+                    .extracting(result -> result.join().result())
+                    .containsExactly("alone", "second", "third");
         }
+
+        assertThat(node.keys()).containsExactly("a", "b", "c");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_key_falls_back_at_a_proxy_without_batches_and_an_unknown_outcome_is_not_forgotten(boolean isRefused) {
-        node.on(BATCH, broken(), problem(404, "no-such-path", "not-applied", false))
-                .on(
-                        "/submit",
-                        ok("0", 1, 1),
-                        isRefused ? problem(403, "forbidden", "not-applied", false) : ok("1", 2, 1));
+    @Test
+    void an_unknown_outcome_of_a_command_with_a_key_is_not_forgotten_after_a_refusal() {
+        node.on(BATCH, broken(), problem(404, "no-such-path", "not-applied", false));
         gate.countDown();
 
         try (RaftClient client = client()) {
-            client.submit("INCR n", "first").join();
-            Object outcome = client.submit("INCR n", "key")
-                    .handle((done, failure) -> done == null ? failure : done)
-                    .join();
-
-            assertThat(outcome).isInstanceOf(isRefused ? OutcomeUnknown.class : Applied.class);
+            assertThatThrownBy(client.submit("INCR n", "key")::join).hasCauseInstanceOf(OutcomeUnknown.class);
         }
     }
 

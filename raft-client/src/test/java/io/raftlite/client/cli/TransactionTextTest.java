@@ -58,7 +58,7 @@ class TransactionTextTest {
         assertThat(node.received(ROUTE).get(0).body())
                 .isEqualTo(
                         ("{'if':[{'key':'ann','value':'100'},{'key':'bob','absent':true},{'key':'rate','version':3}],'then':[{'set':'ann','value':'90'},{'set':'r','value':'"
-                                        + "  with blanks  ','ttl':'300s'},{'delete':'cart'},{'get':'rate'},{'get':'none'}]}")
+                                        + "  with blanks  ','ttl':'300000ms'},{'delete':'cart'},{'get':'rate'},{'get':'none'}]}")
                                 .replace('\'', '"'));
         assertThat(cli.out()).isEqualTo("rate=7\nnone\n");
     }

@@ -36,9 +36,13 @@ class LostLeaseTest {
 
     @Test
     void a_permit_that_is_lost_while_its_waiter_leaves_the_queue_is_not_returned() throws Exception {
-        node.on("/api/v1/kv", new Response(200, "{\"items\":[]}")).silentFor("/api/v1/txn");
+        node.on(
+                        "/api/v1/kv",
+                        new Response(200, "{\"items\":[{\"key\":\"catalogue/00000000000000000041\",\"value\":\"\"}]}"))
+                .silentFor("/api/v1/txn");
         CompletableFuture<Permit> permit = CompletableFuture.supplyAsync(
-                () -> ReadWriteLock.read(client, "catalogue", Duration.ofMinutes(1)), task -> new Thread(task).start());
+                () -> Semaphore.acquire(client, "catalogue", 2, Duration.ofMinutes(1)),
+                task -> new Thread(task).start());
         node.awaitSilenced();
 
         client.close();

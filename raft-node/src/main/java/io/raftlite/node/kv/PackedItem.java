@@ -119,7 +119,10 @@ final class PackedItem {
 
     /** Returns the bytes of the value, after one byte of the caller's. */
     static ByteBuffer valueAfter(byte code, byte[] item) {
-        return ByteBuffer.allocate(1 + valueLength(item)).put(code).put(item, valueAt(item), valueLength(item)).flip();
+        return ByteBuffer.allocate(1 + valueLength(item))
+                .put(code)
+                .put(item, valueAt(item), valueLength(item))
+                .flip();
     }
 
     /** Returns an item whose key is the first {@code length} bytes of another item's. */

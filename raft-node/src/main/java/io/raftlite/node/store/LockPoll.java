@@ -71,18 +71,21 @@ final class LockPoll {
             try {
                 hold(Duration.ofNanos(leftNanos));
             } catch (ProblemException full) {
-                // A request that has appended the waiter must return its token. A poll is refused, so that its client pauses.
+                // A request that has appended the waiter must return its token. A poll is refused, so that its client
+                // pauses.
                 return completedFuture(
                         query.lease() == 0 ? Problem.ofInvalid(full, gateway.members()) : response.apply(rank));
             }
-            return LongPoll.of(request, gateway.members(), decided, () -> lastRank(query).thenApply(response));
+            return LongPoll.of(
+                    request, gateway.members(), decided, () -> lastRank(query).thenApply(response));
         });
     }
 
     private void hold(Duration left) {
-        WaitBudget.Slot slot = WaitBudget.ofProcess().admit(request.sender().rights().client());
-        Future<?> timeout = Timer.OF_NODES.schedule(
-                left, () -> gateway.node().background().execute(() -> decided.cancel(false)));
+        WaitBudget.Slot slot =
+                WaitBudget.ofProcess().admit(request.sender().rights().client());
+        Future<?> timeout =
+                Timer.OF_NODES.schedule(left, () -> gateway.node().background().execute(() -> decided.cancel(false)));
         var _ = decided.whenComplete((rank, canceled) -> {
             timeout.cancel(false);
             slot.close();
@@ -94,6 +97,9 @@ final class LockPoll {
     }
 
     private CompletableFuture<Reply> rank(ByteBuffer query, Consistency consistency, long minIndex) {
-        return gateway.node().calls().read(query, consistency, minIndex).thenApply(applied -> Reply.decode(applied.result()));
+        return gateway.node()
+                .calls()
+                .read(query, consistency, minIndex)
+                .thenApply(applied -> Reply.decode(applied.result()));
     }
 }

@@ -6,7 +6,6 @@ import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.QueueQuery;
-import io.raftlite.protocol.StoreTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,11 +1,9 @@
 package io.raftlite.node.store;
 
-import io.raftlite.protocol.Content;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** All watchers of the same key or prefix; each event is encoded once for them. Used by the thread of {@link Watches}. */
 final class WatchTopic {
@@ -42,9 +40,8 @@ final class WatchTopic {
 
     void wakeWaiters(long index) {
         if (!waiters.isEmpty()) {
-            List<Waiter> over = waiters.stream()
-                    .filter(waiter -> index > waiter.after)
-                    .toList();
+            List<Waiter> over =
+                    waiters.stream().filter(waiter -> index > waiter.after).toList();
             over.forEach(waiters::remove);
             over.forEach(waiter -> waiter.done.complete(index - 1));
         }

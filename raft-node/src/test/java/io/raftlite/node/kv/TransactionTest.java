@@ -1,11 +1,11 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.protocol.QueueQuery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.QueueQuery;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Condition;
@@ -113,7 +113,8 @@ class TransactionTest {
         Step place = new Step(Action.APPEND, "jobs/", "", 7, 0);
 
         assertThat(store.execute(place).items()).containsExactly(item("jobs/00000000000000000006", 6));
-        assertThat(Reply.decode(store.machine.query(Query.queue(new QueueQuery(QueueQuery.Question.WAITERS_AHEAD, "jobs", 6, 0, "")))))
+        assertThat(Reply.decode(store.machine.query(
+                        Query.queue(new QueueQuery(QueueQuery.Question.WAITERS_AHEAD, "jobs", 6, 0, "")))))
                 .isEqualTo(new Reply(Reply.Outcome.OK, "", 0));
     }
 

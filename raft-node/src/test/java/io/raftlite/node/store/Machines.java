@@ -1,7 +1,6 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.kv.CommandKind;
-import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.route.MemoryBudgets;
 import io.raftlite.replica.Versions;

@@ -83,8 +83,6 @@ class ReusedKeysTest {
 
         try (RaftClient client =
                 RaftClient.connect(atFour.node().config().advertise().toString())) {
-            // The first keyed command of a client is a single request.
-            client.submit("INCR first", "first").join();
             assertThat(client.submit("INCR framed", "framed").join().replayed()).isTrue();
             assertThat(client.submit("INCR other", "framed")
                             .handle((done, failure) -> failure)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transactions and bytes of the Java client, which sends frames in a session, and JSON without one. */
+/** Transactions and bytes of the Java client, whose frames are in a session, or have an idempotency key. */
 class StoreFramesTest {
     private static final byte[] BINARY = {(byte) 0xFF, 0, 1};
 

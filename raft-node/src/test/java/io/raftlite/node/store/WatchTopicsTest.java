@@ -20,9 +20,7 @@ class WatchTopicsTest {
     }
 
     private void open(String text, boolean isPrefix) {
-        topics.open(new WatchScope(text, isPrefix))
-                .waiters()
-                .add(new WatchTopic.Waiter(0, new CompletableFuture<>()));
+        topics.open(new WatchScope(text, isPrefix)).waiters().add(new WatchTopic.Waiter(0, new CompletableFuture<>()));
     }
 
     @Test

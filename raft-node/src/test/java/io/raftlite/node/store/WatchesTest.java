@@ -82,7 +82,8 @@ class WatchesTest {
     void a_wait_that_has_ended_leaves_no_topic_behind() throws Exception {
         WatchTopics topics =
                 (WatchTopics) assertThat(watches).extracting("topics").actual();
-        CompletableFuture<Long> changed = watches.waits().whenChanged(new WatchScope("a", false), submit("SET a=1"), Duration.ofHours(1));
+        CompletableFuture<Long> changed =
+                watches.waits().whenChanged(new WatchScope("a", false), submit("SET a=1"), Duration.ofHours(1));
         Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !topics.isEmpty());
 
         changed.cancel(false);
@@ -93,7 +94,8 @@ class WatchesTest {
     @Test
     void a_long_poll_ends_when_its_node_stops() throws Exception {
         long set = submit("SET a=1");
-        CompletableFuture<Long> waiting = watches.waits().whenChanged(new WatchScope("a", false), set, Duration.ofHours(1));
+        CompletableFuture<Long> waiting =
+                watches.waits().whenChanged(new WatchScope("a", false), set, Duration.ofHours(1));
         submit("SET b=1");
 
         node.close();

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,10 +54,9 @@ class UnknownOutcomeTest {
         node.close();
     }
 
-    /** The first acquisitions of a client use idempotency keys. */
+    /** Without a session, a request for a place would not leave the client while the proxy is paused. */
     private void openSession() {
-        IntStream.range(0, 10)
-                .forEach(i -> Lock.acquire(client, "warm-up", WAIT, DAY).close());
+        Lock.acquire(client, "warm-up", WAIT, DAY).close();
     }
 
     @Test

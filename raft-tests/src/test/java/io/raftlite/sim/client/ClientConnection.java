@@ -78,6 +78,9 @@ final class ClientConnection extends SimConnection {
         client.callCost().sends(node, request);
         run.staleReads().sends(client, address(), request);
         client.sends(request);
+        run.count(
+                ClientSituation.LOST_PLACE_SOUGHT,
+                ClientLosses.SEEKS_A_PLACE.matcher(request).find());
         run.progress().contacts(client, node, request);
         if ((wasAccepted && !isServed()) || run.now() < stalledUntilNanos) {
             // A power loss leaves idle connections half open, so the next request on each is lost. So are those

@@ -47,7 +47,7 @@ class ClientFaultsTest {
         runner.requirePasses("2,ALL_ENDPOINTS,REMOVE,follower,keep.a.watch", "fault " + ClientFault.REMOVE);
         runner.requirePasses("34,ONLY_BALANCER,REMOVE,leader,keep.a.watch", ClientSituation.LEARNER_REMOVED.name());
         runner.requirePasses(
-                "1+flood,ALL_ENDPOINTS,KILL,follower,flood",
+                "2+flood,ALL_ENDPOINTS,KILL,follower,flood",
                 ClientSituation.FURTHER_SESSION_USED.name(),
                 ClientSituation.FURTHER_SESSION_REFUSED.name(),
                 ClientSituation.IDLE_FURTHER_SESSION_EXPIRED.name(),
@@ -92,7 +92,7 @@ class ClientFaultsTest {
     @Tag("long")
     void a_watch_that_is_ahead_of_a_removed_node_leaves_it_behind_a_balancer() {
         runner().requirePasses(
-                        "9,ONLY_BALANCER,REMOVE,follower,watch.*|write",
+                        "1,ONLY_BALANCER,REMOVE,follower,watch.*|write",
                         ClientSituation.WATCH_REFUSED_BY_A_REMOVED_NODE.name());
     }
 

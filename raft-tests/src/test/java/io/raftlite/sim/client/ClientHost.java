@@ -11,7 +11,6 @@ import io.raftlite.sim.jvm.SimNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** A machine with a process that uses the shipped client. When the process closes its client, it connects another one. */
 final class ClientHost extends ProcessHost {
@@ -30,7 +29,6 @@ final class ClientHost extends ProcessHost {
     private long pauses;
     private long gaps;
     private final Map<StoreLedger, Long> indexesAtLastGap = new HashMap<>();
-    private boolean hasLostResult;
 
     ClientHost(NodeId id, ClientRun run) {
         super(id, run, run.randomOf(id));
@@ -94,8 +92,6 @@ final class ClientHost extends ProcessHost {
             gaps++;
             run.stores().forEach(store -> indexesAtLastGap.put(store, store.index()));
         }
-        hasLostResult |= Stream.of(ErrorCodes.RESTORED, ErrorCodes.SESSION_EXPIRED, ErrorCodes.ALREADY_SEEN)
-                .anyMatch(code -> response.contains("\"code\":\"" + code + "\""));
     }
 
     /** Returns how often a node has said that it lacks the changes that a watch needs. */
@@ -106,11 +102,6 @@ final class ClientHost extends ProcessHost {
     /** Returns whether a position is from before the last of the {@link #gaps}, so that its watch may still have to read all keys again. */
     boolean isBeforeLastGap(StoreLedger store, long position) {
         return position < indexesAtLastGap.getOrDefault(store, 0L);
-    }
-
-    /** Returns whether the cluster has said that it has forgotten the result of a request. */
-    boolean hasLostResult() {
-        return hasLostResult;
     }
 
     ClientProgram program() {

@@ -5,6 +5,7 @@ import static io.raftlite.sim.jvm.SimRun.SECOND;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.sim.Lots;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Decides which requests and responses of one client are late, lost or reset. In a mild run, losses are far apart. In any other, many of them
@@ -12,6 +13,11 @@ import java.util.List;
  * timeouts, while other requests pass.
  */
 final class ClientLosses {
+    /** In a frame, a letter for the step or the question precedes the length of the lock's name. */
+    private static final String JOINS_A_QUEUE = "\\x01a\\x00{3}.[\\w/-]*locks/";
+
+    static final Pattern SEEKS_A_PLACE = Pattern.compile("(?s)\\x06o\\x00{3}.[\\w/-]*locks/");
+
     private static final long MAX_LATE_NANOS = 15 * SECOND;
     private static final long MILD_DISTANCE_NANOS = 25 * SECOND;
     private static final long STREAK_NANOS = 25 * SECOND;
@@ -40,7 +46,7 @@ final class ClientLosses {
         this.isMild = run.plan().isMild();
         this.probability = host.random.oneOf(List.of(0.0, 0.003, isMild ? 0.003 : 0.04));
         this.target = host.random.oneOf(List.of(
-                "POST .*/api/v1/locks/",
+                JOINS_A_QUEUE,
                 "services/",
                 ApiRoute.SESSIONS.path(),
                 ApiRoute.SUBSCRIPTIONS.path(),

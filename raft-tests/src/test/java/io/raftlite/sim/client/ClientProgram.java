@@ -8,6 +8,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.sim.Lots;
+import io.raftlite.sim.jvm.ClientJdk;
 import io.raftlite.sim.jvm.SimJdk;
 import io.raftlite.sim.jvm.SimJvm;
 import io.raftlite.sim.jvm.SimSockets;
@@ -101,7 +102,7 @@ final class ClientProgram {
         }
         if (!handles.containsKey(group.group()) || !keepsHandles) {
             handles.put(group.group(), client.group(group.group()));
-            opened.computeIfAbsent(ClientWiring.process(), first -> new ArrayList<>())
+            opened.computeIfAbsent(ClientJdk.currentThread().getName(), first -> new ArrayList<>())
                     .add(handles.get(group.group()));
         }
         return handles.get(group.group());
@@ -116,7 +117,7 @@ final class ClientProgram {
         maybe(activity, () -> {
             while (isWorking) {
                 attempt(activity, step);
-                List<RaftClient> own = opened.remove(ClientWiring.process());
+                List<RaftClient> own = opened.remove(ClientJdk.currentThread().getName());
                 if (own != null && !keepsHandles && random.happens(0.5)) {
                     own.forEach(RaftClient::close);
                 }

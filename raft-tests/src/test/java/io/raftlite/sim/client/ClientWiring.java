@@ -75,9 +75,9 @@ public final class ClientWiring {
         return ClientRun.current().plan().historyBytes();
     }
 
-    /** Replaces {@code RecipeSupport.process}, so that the key of a lock names the thread that has asked for it. */
+    /** Replaces {@code RecipeSupport.process}, so that the key of a lock names the thread that has asked for it. Two rivals share their text, as the threads of a real program do. */
     public static String process() {
-        return ClientJdk.currentThread().getName();
+        return ClientJdk.currentThread().getName().replaceFirst("-rival$", "-lock");
     }
 
     /** Replaces the constructor of {@link KeyValueMachine}, and shows its changes to the ledgers. */

@@ -146,13 +146,24 @@ final class HolderChecker {
         }
     }
 
-    /** Returns the places that are left, but for those whose result the cluster may have forgotten. */
+    /** Returns whether no reader holds a read-write lock before a writer. The key of a later reader only shows that it asks for the lock. */
+    static boolean followsNoReader(StoreLedger ledger, String name, long token) {
+        return ledger.current(name + HOLDERS).keySet().stream()
+                .allMatch(reader -> reader.compareTo(key(name + "/held-by", token)) > 0);
+    }
+
+    /** Returns whether no writer is in the queue before the key of a reader. */
+    static boolean followsNoWriter(StoreLedger ledger, String name, String reader) {
+        String own = name + "/" + reader.substring((name + HOLDERS).length());
+        return ledger.current(name + "/0").entrySet().stream()
+                .allMatch(waiter ->
+                        waiter.getKey().compareTo(own) > 0 || waiter.getValue().endsWith(" (shared)"));
+    }
+
+    /** Returns the places that are left. */
     List<String> leftovers() {
         return run.stores().stream()
                 .flatMap(store -> store.current(store.key(LOCKS)).entrySet().stream())
-                .filter(place -> run.clients().stream()
-                        .noneMatch(client -> client.hasLostResult()
-                                && place.getValue().startsWith(client.id().value())))
                 .map(Object::toString)
                 .toList();
     }

@@ -150,7 +150,7 @@ final class LockWorkload {
                 lock::isHeld,
                 lock::onLost,
                 () -> HolderChecker.first(store, lock.name(), store.index()).equals(key)
-                        && store.current(lock.name() + HOLDERS).isEmpty());
+                        && HolderChecker.followsNoReader(store, lock.name(), lock.token()));
     }
 
     /** This lock keeps the shared lease alive, and with it any place that the client forgets. */
@@ -225,7 +225,8 @@ final class LockWorkload {
             // The key of an earlier permit of this thread may still wait for its removal.
             BooleanSupplier hasKey = () -> store.current(name + HOLDERS).entrySet().stream()
                     .anyMatch(holder -> holder.getValue().equals(thread)
-                            && holder.getKey().compareTo(HolderChecker.key(name + "/held-by", from)) > 0);
+                            && holder.getKey().compareTo(HolderChecker.key(name + "/held-by", from)) > 0
+                            && HolderChecker.followsNoWriter(store, name, holder.getKey()));
             hold(new Held(name, DEFAULT_TTL, permit::isHeld, permit::onLost, hasKey), () -> {});
         }
     }

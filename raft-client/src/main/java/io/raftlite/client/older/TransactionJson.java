@@ -1,24 +1,29 @@
-package io.raftlite.client;
+package io.raftlite.client.older;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
-import io.raftlite.client.leases.LeaseRenewer;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.keys.StoreValues;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ApiRoute;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.Content;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Condition;
 import io.raftlite.protocol.StoreTransaction.Step;
-import java.time.Duration;
+import io.raftlite.protocol.StoreTransactionResult;
+import io.raftlite.protocol.StoreTransactionResult.Item;
+import io.raftlite.protocol.StoreTransactionResult.Outcome;
 import java.util.HexFormat;
-import java.util.UUID;
+import java.util.List;
 
-/** A transaction as a request of its own with an idempotency key, for a client without sessions. */
-final class TransactionJson {
+/** A transaction and its result in JSON. */
+public final class TransactionJson {
 
     private TransactionJson() {}
 
-    static ClientRequest request(StoreTransaction transaction) {
+    public static ClientRequest request(StoreTransaction transaction) {
         JsonObject body = new JsonObject();
         if (!transaction.conditions().isEmpty()) {
             JsonArray conditions = new JsonArray();
@@ -28,8 +33,7 @@ final class TransactionJson {
         JsonArray steps = new JsonArray();
         transaction.steps().forEach(step -> steps.add(of(step)));
         body.add("then", steps);
-        return ClientRequest.post(ApiRoute.TRANSACTION, "?binary=true", body)
-                .keyed(UUID.randomUUID().toString());
+        return ClientRequest.post(ApiRoute.TRANSACTION, "?binary=true", body);
     }
 
     private static JsonObject of(Condition condition) {
@@ -61,11 +65,37 @@ final class TransactionJson {
             json.addProperty(step.value().field(), step.value().toString());
         }
         if (step.ttlMillis() != 0) {
-            json.addProperty("ttl", LeaseRenewer.text(Duration.ofMillis(step.ttlMillis())));
+            json.addProperty("ttl", step.ttlMillis() + "ms");
         }
         if (step.lease() != 0) {
             json.addProperty("lease", HexFormat.of().toHexDigits(step.lease()));
         }
         return json;
+    }
+
+    /** Returns the result in a response of the node, as a frame would have it. */
+    static CommandFrames.Done result(StoreTransaction transaction, NodeResponse response) {
+        JsonObject json = response.json();
+        List<Item> items = Json.objects(json, response.isSuccess() ? "results" : NodeResponse.FAILED).stream()
+                .map(TransactionJson::item)
+                .toList();
+        Outcome outcome = response.isSuccess() ? Outcome.DONE : Outcome.COMPARE_FAILED;
+        // JSON does not say which key is before an appended one. The waiter for a lock asks for its rank after a
+        // repeated result.
+        boolean appends =
+                transaction.steps().stream().anyMatch(step -> step.action() == StoreTransaction.Action.APPEND);
+        return new CommandFrames.Done(
+                new StoreTransactionResult(outcome, items).encode(),
+                Json.number(json, "index"),
+                Json.number(json, "term"),
+                appends);
+    }
+
+    private static Item item(JsonObject json) {
+        long deleted = Json.optionalNumber(json, "count").orElse(Json.isTrue(json, "deleted") ? 1 : 0);
+        return new Item(
+                Json.string(json, "key"),
+                Json.optionalNumber(json, "version").orElse(deleted),
+                StoreValues.of(json).map(value -> Content.of(StoreValues.bytes(value, StoreValues.isBinary(json)))));
     }
 }
