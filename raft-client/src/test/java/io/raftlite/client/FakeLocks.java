@@ -11,14 +11,17 @@ import io.raftlite.protocol.QueueQuery;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.protocol.StoreTransactionResult.Item;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Lets a test script the frames of a lock as requests below {@code /api/v1/locks}, with responses in the JSON of that route.
@@ -31,12 +34,48 @@ import java.util.regex.Pattern;
  *   DELETE  NAME/TOKEN    removes keys, which are the body any
  * </pre>
  */
-final class FakeLocks {
-    static final String PATH = "/api/v1/locks";
+public final class FakeLocks {
+    public static final String PATH = "/api/v1/locks";
+    public static final String LEASES = "/api/v1/leases";
+    public static final Response LEASE_OPENED = new Response(200, "{\"lease\":\"x\",\"index\":4}");
 
     private static final Pattern RELEASE = Pattern.compile("DEL ((\\S+)/(\\d{20}).*)");
 
     private FakeLocks() {}
+
+    /** Returns the response that a place with this token has nobody ahead of it. */
+    public static Response first(long token) {
+        return new Response(200, "{\"held\":true,\"token\":" + token + "}");
+    }
+
+    public static Response behind(long token) {
+        return new Response(200, "{\"held\":false,\"token\":" + token + "}");
+    }
+
+    /** Returns one page of the search for a lost place. */
+    public static Response found(long... tokens) {
+        return new Response(200, "{\"tokens\":" + Arrays.toString(tokens) + "}");
+    }
+
+    public static String key(String queue, long token) {
+        return StoreTransaction.appendedKey(queue + "/", token);
+    }
+
+    /** Returns the requests of locks as {@code METHOD NAME/TOKEN}, in order. */
+    public static List<String> requests(FakeNode node) {
+        return node.received(PATH).stream()
+                .map(one -> one.method() + " "
+                        + URI.create(one.pathAndQuery()).getPath().substring(PATH.length() + 1))
+                .toList();
+    }
+
+    /** Returns the keys that the client has removed, in order. */
+    public static List<String> removedKeys(FakeNode node) {
+        return node.received(PATH).stream()
+                .filter(one -> one.method().equals("DELETE"))
+                .flatMap(one -> Stream.of(one.body().split(" ")))
+                .toList();
+    }
 
     static boolean takes(CommandFrames.Command frame) {
         return switch (frame.kind()) {

@@ -338,7 +338,7 @@ public final class FakeNode implements AutoCloseable {
     public FakeNode serving(String path, Function<Received, Response> handler) {
         handlers.put(path, handler);
         serveFramesFor(path);
-        server.createContext(path, exchange -> {
+        serve(path, exchange -> {
             Received request = new Received(
                     exchange.getRequestMethod(), exchange.getRequestURI().toString(), read(exchange));
             note(exchange, request.pathAndQuery(), request.body());
