@@ -3,6 +3,7 @@ package io.raftlite.client.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.Consistency;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.Handles;
 import io.raftlite.client.http.ClientRequest;
@@ -12,6 +13,8 @@ import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Pacing;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.QueueQuery;
+import io.raftlite.protocol.QueueQuery.Question;
 import io.raftlite.protocol.StreamFrames;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -419,5 +422,41 @@ class BatchStreamTest {
         respond(read().number, 501);
 
         assertThat(sent.join()).isEqualTo("501");
+    }
+
+    private CompletableFuture<Integer> sendAlone(Duration wait) {
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        QueueQuery query = new QueueQuery(Question.WAITERS_AHEAD, "jobs", 41, 0, "");
+        ClientRequest poll = ClientRequest.queue(query, Consistency.LINEARIZABLE, wait);
+        Deadline deadline = Deadline.in(LONG);
+        batches.call(
+                Endpoint.group(url, "a"),
+                new Attempt(
+                        poll,
+                        false,
+                        deadline,
+                        deadline,
+                        (response, _) -> status.complete(response == null ? 0 : response.status())));
+        return status;
+    }
+
+    @Test
+    void frames_that_travel_alone_neither_wait_for_other_batches_nor_delay_them() throws IOException {
+        CompletableFuture<Integer> first = sendAlone(Duration.ofSeconds(1));
+        Request ofFirst = read();
+        CompletableFuture<String> write = send("a");
+        Request ofWrite = read();
+        CompletableFuture<Integer> second = sendAlone(Duration.ofSeconds(2));
+        Request ofSecond = read();
+
+        respond(ofSecond.number, 502);
+        assertThat(second).succeedsWithin(LONG).isEqualTo(502);
+        respond(ofWrite.number, 503);
+        assertThat(write).succeedsWithin(LONG).isEqualTo("503");
+        respond(ofFirst.number, 501);
+
+        assertThat(first).succeedsWithin(LONG).isEqualTo(501);
+        assertThat(ofFirst.target).isEqualTo("/groups/a/api/v1/submit-batch?wait=1000ms&forward=false");
+        assertThat(ofSecond.target).isEqualTo("/groups/a/api/v1/submit-batch?wait=2000ms&forward=false");
     }
 }
