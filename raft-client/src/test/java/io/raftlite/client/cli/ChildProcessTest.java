@@ -1,6 +1,7 @@
 package io.raftlite.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.OPTIONAL;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
@@ -60,5 +61,72 @@ class ChildProcessTest {
 
         assertThat(exitCode.get(1, TimeUnit.MINUTES)).isEqualTo(128 + 9);
         assertThat(late.onExit()).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    /** Returns once the script has created the file {@code runs}. Only {@code nanosUntilKill} ends its grace period. */
+    private ChildProcess started(String script, AtomicLong nanosUntilKill) {
+        Duration day = Duration.ofDays(1);
+        ChildProcess child = new ChildProcess(
+                List.of("sh", "-c", script), Map.of(), new StopSchedule(day, day, nanosUntilKill::get));
+        Map<String, String> variables = Map.of("DIRECTORY", directory.toString());
+        Thread.ofPlatform().daemon().start(new FutureTask<>(() -> child.run(variables)));
+        awaitFile("runs");
+        return child;
+    }
+
+    private void awaitFile(String name) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(directory.resolve(name)));
+    }
+
+    /** Once the shell has ended, its worker is nobody's descendant, and would run beside the next holder. */
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void what_a_command_has_started_gets_sigterm_too() {
+        AtomicLong nanosUntilKill = new AtomicLong(Long.MAX_VALUE);
+        ChildProcess child = started("""
+            (
+                trap ': >"$DIRECTORY/stopped"; exit' TERM
+                : >"$DIRECTORY/runs"
+                while [ -d "$DIRECTORY" ]; do sleep 0.1; done
+            ) 2>/dev/null &
+            wait
+            """, nanosUntilKill);
+        try {
+            Thread.ofPlatform().daemon().start(child::terminate);
+
+            awaitFile("stopped");
+        } finally {
+            nanosUntilKill.set(0);
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_command_gets_no_second_grace_period_if_the_program_dies_during_the_first() throws Exception {
+        AtomicLong nanosUntilKill = new AtomicLong(Long.MAX_VALUE);
+        ChildProcess child = started("""
+            trap ': >"$DIRECTORY/stopping"' TERM
+            : >"$DIRECTORY/runs"
+            while [ -d "$DIRECTORY" ]; do sleep 0.1; done 2>/dev/null
+            """, nanosUntilKill);
+        Thread.ofPlatform().daemon().start(child::terminate);
+        awaitFile("stopping");
+        Process command = (Process) assertThat(child).extracting("process").actual();
+        Process guard = (Process) assertThat(child)
+                .extracting("guard", OPTIONAL)
+                .get()
+                .extracting("shell")
+                .actual();
+        try {
+            // End of input is what the guard sees when this program is killed.
+            guard.getOutputStream().close();
+
+            assertThat(command.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            nanosUntilKill.set(0);
+            List<ProcessHandle> pauses = guard.descendants().toList();
+            guard.destroyForcibly();
+            pauses.forEach(ProcessHandle::destroyForcibly);
+        }
     }
 }
