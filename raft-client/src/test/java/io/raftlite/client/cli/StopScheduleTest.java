@@ -7,6 +7,7 @@ import io.raftlite.client.Handles;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.leases.LeaseUser;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +31,20 @@ class StopScheduleTest {
             assertThat(Duration.ofNanos(endNanos - renewedNanos)).hasMillis(sigterm);
             assertThat(Duration.ofMillis(sigkill).toNanos()).isBetween(before + untilKill, after + untilKill);
             assertThat(schedule.notice()).hasMillis(sigkill - sigterm);
+        }
+    }
+
+    /** Each term of {@code elect} has a new lease. By the end of an earlier one, its command would be killed without notice. */
+    @Test
+    void the_schedule_follows_the_lease_that_was_opened_last() {
+        try (FakeNode node = new FakeNode().silentFor("/api/v1/leases");
+                RaftClient client = FakeNode.connect(node.url())) {
+            StopSchedule schedule = StopSchedule.underLease(client, Duration.ofMinutes(1));
+
+            var _ = client.lease(Duration.ofMinutes(1));
+            var _ = client.lease(Duration.ofDays(1));
+
+            assertThat(Duration.ofNanos(schedule.nanosUntilKill().getAsLong())).isGreaterThan(Duration.ofHours(1));
         }
     }
 }
