@@ -133,4 +133,15 @@ class ReadWriteLockTest {
         assertThatThrownBy(() -> ReadWriteLock.write(client, "catalogue", Duration.ZERO))
                 .hasMessageContaining("still hold");
     }
+
+    @Test
+    void the_exit_does_not_free_the_permit_of_a_reader_that_still_works() {
+        node.on(QUEUE, first(41));
+        var _ = ReadWriteLock.read(client, "catalogue", WAIT);
+
+        Handles.exit(client, Duration.ZERO);
+
+        assertThat(node.received(LEASES)).noneMatch(request -> request.method().equals("DELETE"));
+        assertThat(removedKeys(node)).isEmpty();
+    }
 }
