@@ -41,7 +41,8 @@ class LockRoutesTest {
     }
 
     private JsonObject take(String name, String lease, String idempotencyKey) throws Exception {
-        return ApiResponses.good(node.sendWithKey("POST", "/api/v1/locks/" + name + "?lease=" + lease, "", idempotencyKey));
+        return ApiResponses.good(
+                node.sendWithKey("POST", "/api/v1/locks/" + name + "?lease=" + lease, "", idempotencyKey));
     }
 
     private static String place(String name, JsonObject taken) {
@@ -94,6 +95,38 @@ class LockRoutesTest {
     }
 
     @Test
+    void two_callers_with_one_lease_and_text_never_both_hold_and_a_retry_keeps_its_place() throws Exception {
+        String lease = lease();
+        JsonObject first = take("jobs/j", lease, "j1");
+        JsonObject second = take("jobs/j", lease, "j2");
+        take("jobs/j", lease, "j3");
+        assertThat(first.get("held").getAsBoolean()).isTrue();
+        assertThat(second.get("held").getAsBoolean()).isFalse();
+
+        ApiResponses.good(send("DELETE", place("jobs/j", first), ""));
+        JsonObject retry = take("jobs/j", lease, "j2");
+
+        assertThat(retry.get("token")).isEqualTo(second.get("token"));
+        assertThat(retry.get("held").getAsBoolean()).isTrue();
+        assertThat(ApiResponses.problem(node.sendWithKey("POST", "/api/v1/locks/jobs/j?lease=" + lease, "", "j1")))
+                .as("a late retry of the released one")
+                .isEqualTo("410 lease-expired");
+    }
+
+    @Test
+    void an_acquisition_without_an_idempotency_key_is_refused_and_appends_nothing() throws Exception {
+        String path = "/api/v1/locks/jobs/k?lease=" + lease();
+
+        for (String method : List.of("POST", "PUT")) {
+            HttpResponse<String> refused = node.send(method, path, "{\"value\":\"ann\"}");
+
+            assertThat(ApiResponses.problem(refused)).isEqualTo("400 malformed");
+            assertThat(ApiResponses.detail(refused)).startsWith("a lock needs the header Idempotency-Key");
+        }
+        assertThat(take("jobs/k", lease()).get("held").getAsBoolean()).isTrue();
+    }
+
+    @Test
     void concurrent_repeats_all_get_one_place() throws Exception {
         take("jobs/h", lease());
         String waiter = lease();
@@ -119,8 +152,11 @@ class LockRoutesTest {
 
         JsonObject taken = ApiResponses.good(node.sendWithKey("PUT", path, "{\"value\":\"ann\"}", "i"));
 
-        assertThat(ApiResponses.good(node.sendWithKey("POST", path, "ann", "i"))).isEqualTo(taken);
- assertThat(node.send("GET", "/api/v1/kv/" + taken.get("key").getAsString() + "?raw", "").body()).isEqualTo("ann");
+        assertThat(ApiResponses.good(node.sendWithKey("POST", path, "ann", "i")))
+                .isEqualTo(taken);
+        assertThat(node.send("GET", "/api/v1/kv/" + taken.get("key").getAsString() + "?raw", "")
+                        .body())
+                .isEqualTo("ann");
     }
 
     @Test
