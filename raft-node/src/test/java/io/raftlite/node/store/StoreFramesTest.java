@@ -6,6 +6,7 @@ import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.TransactionResult;
 import io.raftlite.client.TransactionResult.KeyState;
+import io.raftlite.client.recipes.ReadWriteLock;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.Flags;
 import io.raftlite.ports.FreePorts;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,20 @@ class StoreFramesTest {
 
     private static KeyState key(String key, long version) {
         return new KeyState(key, Optional.empty(), version);
+    }
+
+    @Test
+    void a_read_lock_takes_two_log_entries() {
+        try (RaftClient client = client(true)) {
+            // The first lock opens a session and a lease, and a renewal may fall into any other.
+            LongStream entries = LongStream.range(0, 10).map(_ -> {
+                long before = client.set("mark", "").join().index();
+                ReadWriteLock.read(client, "reports", Duration.ofMinutes(1)).close();
+                return client.set("mark", "").join().index() - before - 1;
+            });
+
+            assertThat(entries.min()).hasValue(2);
+        }
     }
 
     @Test
