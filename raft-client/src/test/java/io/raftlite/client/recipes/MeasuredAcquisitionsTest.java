@@ -50,7 +50,7 @@ class MeasuredAcquisitionsTest {
     void a_wait_that_the_program_interrupts_is_not_reported() {
         Thread.currentThread().interrupt();
         try {
-            assertThatThrownBy(() -> Lock.acquire(client, "silent", DAY, DAY)).isInstanceOf(RaftClientException.class);
+            assertThatThrownBy(() -> Lock.acquire(client, "busy", DAY, DAY)).isInstanceOf(RaftClientException.class);
         } finally {
             assertThat(Thread.interrupted()).isTrue();
         }
