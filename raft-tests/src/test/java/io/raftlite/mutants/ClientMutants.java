@@ -129,8 +129,9 @@ final class ClientMutants {
                 fault(
                         "each attempt to take a place has a new idempotency key",
                         "client/calls/PersistentSender.java",
-                        "leader.sendEvenIfClosed(request)",
-                        "leader.sendEvenIfClosed(request.isKeyed() ? ClientRequest.transaction(io.raftlite.protocol.StoreTransaction.decode(request.frame().bytes())).keyed() : request)",
+                        "leader.sendEvenIfClosed(sent)",
+                        "leader.sendEvenIfClosed(sent.isKeyed() ? ClientRequest.transaction("
+                                + "io.raftlite.protocol.StoreTransaction.decode(sent.frame().bytes())).keyed() : sent)",
                         QUEUES),
                 fault(
                         "a place whose result is lost stays in its queue",

@@ -15,6 +15,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -50,10 +51,10 @@ public final class StoreRequests {
         return request.keyed(idempotencyKey);
     }
 
-    /** Creates a request for the route of compare-and-set. */
-    static ClientRequest compareAndSet(String key, String expected, String value) {
+    /** Creates a request for the route of compare-and-set; without an expected value, the key must have none. */
+    public static ClientRequest compareAndSet(String key, Optional<String> expected, String value) {
         JsonObject body = Json.of("key", key);
-        body.addProperty("expected", expected);
+        expected.ifPresent(text -> body.addProperty("expected", text));
         body.addProperty("value", value);
         return ClientRequest.post(ApiRoute.COMPARE_AND_SET, body).keyed();
     }

@@ -1,5 +1,5 @@
 /**
- * The calls for the key-value store. {@link KeyCalls} sends each as one frame; the other classes check arguments and read listings.
+ * Checks the arguments of calls for the key-value store, and creates and reads its listings.
  *
  * <p>Internal: it may change with every version.
  */

@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.calls.BackgroundRetry;
 import io.raftlite.client.calls.ClientContext;
 import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
@@ -159,8 +160,10 @@ public final class PlaceRequests {
         ClientRequest frame = isFresh
                 ? ClientRequest.queue(query, Consistency.STALE, wait).after(token)
                 : ClientRequest.queue(query, Consistency.LINEARIZABLE, wait);
-        return cluster.leader()
-                .sendAndWait(frame.of(incarnation), wait)
+        LeaderCaller leader = cluster.leader();
+        return leader.group()
+                .olderNodes()
+                .send(frame.of(incarnation), sent -> leader.sendAndWait(sent, wait))
                 .thenApply(response -> response.done().orElseThrow().bytes().getLong(0) == 0);
     }
 

@@ -1,7 +1,9 @@
 package io.raftlite.client.older;
 
+import io.raftlite.client.Consistency;
 import io.raftlite.client.KeyPage;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RequestOptions;
@@ -12,11 +14,15 @@ import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.QueueQuery;
 import io.raftlite.protocol.StoreTransaction;
-import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the frames that a node of 1.10 does not know: a transaction with an idempotency key, a read that waits for an index, and a query for a
@@ -31,22 +37,24 @@ public final class OlderNodes {
     private static final int MAX_ENCODED_KEY_LENGTH = 8 << 10;
 
     private static final int MAX_READ_WAITERS = 100;
-    private static final String NOT_FOUND =
-            "{\"code\":\"not-found\",\"outcome\":\"not-applied\",\"detail\":\"the key has no value\"}";
 
-    private volatile long untilNanos = System.nanoTime();
+    /** Sends a request to the leader, and repeats it as its kind allows. */
+    public interface Sender {
+        CompletableFuture<NodeResponse> send(ClientRequest request);
+    }
 
-    /** Returns whether a response says that the node lacks this frame, and there is a replacement. */
-    public boolean refuse(ClientRequest request, NodeResponse response) {
-        boolean isUnknown = response.problem()
-                .filter(problem -> problem.code().equals(ErrorCodes.MALFORMED)
-                        && problem.detail().contains("unknown kind"))
-                .isPresent();
-        if (!isUnknown || replacement(request).isEmpty()) {
-            return false;
-        }
-        untilNanos = System.nanoTime() + REMEMBERED_NANOS;
-        return true;
+    /** Sends what stands for a frame, and returns the response that the frame would have. */
+    private interface Replacement {
+        CompletableFuture<NodeResponse> send(Sender sender);
+    }
+
+    private final LongSupplier clock;
+    private volatile long untilNanos;
+
+    /** @param clock returns the time in nanoseconds */
+    public OlderNodes(LongSupplier clock) {
+        this.clock = clock;
+        this.untilNanos = clock.getAsLong();
     }
 
     /** Returns whether a transaction may have failed because the node lacks {@link StoreTransaction.Action#CHANGE}. */
@@ -54,86 +62,131 @@ public final class OlderNodes {
         return refusal.code().equals(ErrorCodes.MALFORMED) || refusal.code().equals(ErrorCodes.INVALID_COMMAND);
     }
 
-    /** Returns what to send for a request: that very object, unless it needs a replacement now. */
-    public ClientRequest requestFor(ClientRequest request, long nowNanos) {
-        if (nowNanos - untilNanos >= 0) {
-            return request;
+    /** Sends a frame, or its replacement if a node lacks it. */
+    public CompletableFuture<NodeResponse> send(ClientRequest frame, Sender sender) {
+        Sender bound = other -> sender.send(frame.incarnation().map(other::of).orElse(other));
+        Optional<Replacement> known = clock.getAsLong() - untilNanos < 0 ? replacement(frame) : Optional.empty();
+        if (known.isPresent()) {
+            return known.get().send(bound);
         }
-        return replacement(request)
-                .map(other -> request.incarnation().map(other::of).orElse(other))
-                .orElse(request);
+        return sender.send(frame).exceptionallyCompose(failure -> {
+            if (!(unwrap(failure) instanceof RaftClientException first) || !isUnknownKind(first)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            Replacement replacement = replacement(frame).orElseThrow(() -> first);
+            untilNanos = clock.getAsLong() + REMEMBERED_NANOS;
+            return replacement
+                    .send(bound)
+                    .exceptionallyCompose(second -> CompletableFuture.failedFuture(outcomeOfBoth(first, second)));
+        });
     }
 
-    private static Optional<ClientRequest> replacement(ClientRequest request) {
-        if (!request.isBatchable()) {
-            return Optional.empty();
-        }
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    private static boolean isUnknownKind(RaftClientException refusal) {
+        return refusal.code().equals(ErrorCodes.MALFORMED)
+                && String.valueOf(refusal.getMessage()).contains("unknown kind");
+    }
+
+    /** The frame may have reached a newer node before it was refused. A failure of its replacement says nothing about that attempt. */
+    private static Throwable outcomeOfBoth(RaftClientException first, Throwable second) {
+        return first instanceof OutcomeUnknown && unwrap(second) instanceof RaftClientException last
+                ? new OutcomeUnknown(first.getMessage() + "; then " + last.getMessage(), last.code(), first.hint())
+                : second;
+    }
+
+    private static Optional<Replacement> replacement(ClientRequest request) {
         CommandFrames.Command frame = request.frame();
         RequestOptions options = request.options();
         return switch (frame.kind()) {
             case TRANSACTION -> request.isKeyed() ? keyed(frame) : Optional.empty();
             case QUEUE -> ofQueue(QueueQuery.decode(frame.bytes()), options);
-            case KEY -> frame.minIndex() == 0 ? Optional.empty() : Optional.of(valueAfterIndex(frame, options));
-            case PLAIN -> frame.minIndex() == 0 ? Optional.empty() : Optional.of(queryAfterIndex(frame, options));
+            case KEY, PLAIN ->
+                frame.minIndex() == 0
+                        ? Optional.empty()
+                        : Optional.of(sender -> readAfterIndex(frame, options, sender));
         };
     }
 
-    private static Optional<ClientRequest> keyed(CommandFrames.Command frame) {
+    private static Optional<Replacement> keyed(CommandFrames.Command frame) {
         StoreTransaction transaction = StoreTransaction.decode(frame.bytes());
-        return transaction.versionNeeded() < StoreTransaction.TTL_KEEPING_VERSION
-                ? Optional.of(TransactionJson.request(transaction).keyed(frame.key()))
-                : Optional.empty();
+        if (transaction.versionNeeded() >= StoreTransaction.TTL_KEEPING_VERSION) {
+            return Optional.empty();
+        }
+        return Optional.of(sender -> sender.send(
+                        TransactionJson.request(transaction).keyed(frame.key()))
+                .thenApply(
+                        response -> NodeResponse.done(response.from(), TransactionJson.result(transaction, response))));
     }
 
-    private static Optional<ClientRequest> ofQueue(QueueQuery query, RequestOptions options) {
-        String waiter = StoreRequests.encode(query.name()).replace("%2F", "/") + "/" + query.token();
-        return switch (query.question()) {
-            case WAITERS_AHEAD ->
-                Optional.of(ClientRequest.get(ApiRoute.LOCK, waiter)
-                        .with(new RequestOptions(
-                                RequestOptions.NONE.consistency(), options.batching(), options.waitMillis())));
-            case WRITERS_AHEAD ->
-                Optional.of(StoreRequests.scan(query.name() + "/00", "", MAX_READ_WAITERS, "&leased=true"));
+    private static Optional<Replacement> ofQueue(QueueQuery query, RequestOptions options) {
+        if (query.question() == QueueQuery.Question.OWN_TOKENS) {
             // No route shows the lease of a key.
-            case OWN_TOKENS -> Optional.empty();
-        };
+            return Optional.empty();
+        }
+        String waiter = StoreRequests.encode(query.name()).replace("%2F", "/") + "/" + query.token();
+        ClientRequest request = query.question() == QueueQuery.Question.WAITERS_AHEAD
+                ? ClientRequest.get(ApiRoute.LOCK, waiter)
+                        .with(RequestOptions.alone(Consistency.LINEARIZABLE, Duration.ofMillis(options.waitMillis())))
+                : StoreRequests.scan(query.name() + "/00", "", MAX_READ_WAITERS, "&leased=true");
+        return Optional.of(sender -> sender.send(request)
+                .thenApply(response -> done(response, QueueQuery.result(isAnyAhead(query, response) ? 1 : 0))));
+    }
+
+    /** Most nodes have reached the index, and a batch is far cheaper than a request. So only a read that may have seen an earlier state waits. */
+    private static CompletableFuture<NodeResponse> readAfterIndex(
+            CommandFrames.Command frame, RequestOptions options, Sender sender) {
+        boolean isOfKey = frame.kind() == CommandFrames.Kind.KEY;
+        RequestOptions plain = RequestOptions.of(options.consistency());
+        ClientRequest read =
+                (isOfKey ? ClientRequest.value(key(frame)) : ClientRequest.query(frame.bytes())).with(plain);
+        CompletableFuture<NodeResponse> first = sender.send(read);
+        return first.handle((response, failure) -> mayBeBefore(frame.minIndex(), response, failure))
+                .thenCompose(isEarly -> !isEarly
+                        ? first
+                        : isOfKey ? awaitValue(frame, plain, sender) : sender.send(awaiting(read, frame.minIndex())));
+    }
+
+    /** A rejection by the state machine has no index. */
+    private static boolean mayBeBefore(long index, @Nullable NodeResponse response, @Nullable Throwable failure) {
+        if (response != null) {
+            return response.done().orElseThrow().index() < index;
+        }
+        return failure != null
+                && unwrap(failure) instanceof RaftClientException reason
+                && !reason.isRetryable()
+                && !reason.code().equals(ErrorCodes.CLUSTER_REPLACED);
     }
 
     /** Reads a key as the first of its prefix, because a path cannot contain every key. For a very long one, a linearizable read must do. */
-    private static ClientRequest valueAfterIndex(CommandFrames.Command frame, RequestOptions options) {
+    private static CompletableFuture<NodeResponse> awaitValue(
+            CommandFrames.Command frame, RequestOptions options, Sender sender) {
         String key = key(frame);
-        return StoreRequests.encode(key).length() > MAX_ENCODED_KEY_LENGTH
-                ? ClientRequest.value(key)
-                : StoreRequests.scan(key, "", 1, "&minIndex=" + frame.minIndex())
-                        .with(RequestOptions.of(options.consistency()));
+        if (StoreRequests.encode(key).length() > MAX_ENCODED_KEY_LENGTH) {
+            return sender.send(ClientRequest.value(key));
+        }
+        return sender.send(StoreRequests.scan(key, "", 1, "&minIndex=" + frame.minIndex())
+                        .with(options))
+                .thenApply(page -> value(key, page));
     }
 
     private static String key(CommandFrames.Command frame) {
-        return StandardCharsets.UTF_8.decode(frame.bytes()).toString();
+        return StandardCharsets.UTF_8.decode(frame.bytes().duplicate()).toString();
     }
 
-    private static ClientRequest queryAfterIndex(CommandFrames.Command frame, RequestOptions options) {
-        ClientRequest query = ClientRequest.query(frame.bytes());
-        String rest = "?minIndex=" + frame.minIndex();
-        return new ClientRequest(query.route(), rest, options, query.content(), false, "", false, Optional.empty())
+    private static ClientRequest awaiting(ClientRequest query, long index) {
+        return new ClientRequest(
+                        query.route(),
+                        "?minIndex=" + index,
+                        query.options(),
+                        query.content(),
+                        false,
+                        "",
+                        false,
+                        Optional.empty())
                 .alone();
-    }
-
-    /** Returns the response to the replacement of a request as the response to its frame. */
-    public static NodeResponse resultOf(ClientRequest request, NodeResponse response) {
-        if (!response.isFromNode() || response.done().isPresent()) {
-            return response;
-        }
-        CommandFrames.Command frame = request.frame();
-        return switch (frame.kind()) {
-            case TRANSACTION ->
-                NodeResponse.done(
-                        response.from(), TransactionJson.result(StoreTransaction.decode(frame.bytes()), response));
-            case QUEUE ->
-                done(response, QueueQuery.result(isAnyAhead(QueueQuery.decode(frame.bytes()), response) ? 1 : 0));
-            case KEY -> value(key(frame), response);
-            case PLAIN -> response;
-        };
     }
 
     /** Any writer in the queue counts, also a later one. The reader then joins the queue, which is always safe. */
@@ -152,7 +205,7 @@ public final class OlderNodes {
                 .filter(item -> item.key().equals(key))
                 .findFirst()
                 .map(item -> done(page, ByteBuffer.wrap(item.bytes())))
-                .orElseGet(() -> new NodeResponse(page.from(), HttpURLConnection.HTTP_NOT_FOUND, "", NOT_FOUND));
+                .orElseThrow(() -> new RaftClientException.No("the key has no value", ErrorCodes.NOT_FOUND, ""));
     }
 
     private static NodeResponse done(NodeResponse response, ByteBuffer result) {

@@ -1,6 +1,6 @@
 /**
  * What only a node of release 1.10 needs. {@link OlderNodes} turns the frames that it lacks into requests of the JSON routes, and their
- * responses into results of frames. So no other part of the client knows of them, and the release after 2.0 can delete this package.
+ * responses into results of frames. The release after 2.0 can delete this package.
  *
  * <p>Internal: it may change with every version.
  */

@@ -19,12 +19,12 @@ import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.Handles;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.ReadOptions;
 import io.raftlite.client.TransactionResult;
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.http.ClientRequest;
-import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.leases.PlaceRequests;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.CommandFrames.Kind;
@@ -32,9 +32,12 @@ import io.raftlite.protocol.QueueQuery;
 import io.raftlite.protocol.QueueQuery.Question;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +120,17 @@ class OlderNodesTest {
     }
 
     @Test
+    void a_value_that_fills_a_command_is_set_if_absent_by_the_route_that_adds_the_condition() {
+        node.on(BATCH, each(problem(413, "too-large", "not-applied", false)))
+                .on("/api/v1/compare-and-set", ok("OK", 9, 2));
+
+        assertThat(client.setIfAbsent("a", "1").join()).isTrue();
+
+        assertThat(node.received("/api/v1/compare-and-set").getFirst().body())
+                .isEqualTo("{\"key\":\"a\",\"value\":\"1\"}");
+    }
+
+    @Test
     void a_failed_condition_in_json_is_a_result() {
         node.on(
                 TXN,
@@ -136,7 +150,7 @@ class OlderNodesTest {
     void a_refusal_of_the_replacement_fails_the_call() {
         node.on(TXN, UNKNOWN_KIND);
 
-        assertThat(client.setIfAbsent("a", "1"))
+        assertThat(client.transaction().delete("a").submit())
                 .failsWithin(WAIT)
                 .withThrowableThat()
                 .withCauseInstanceOf(InvalidCommand.class);
@@ -158,7 +172,7 @@ class OlderNodesTest {
     void after_one_refusal_no_such_frame_is_sent_but_other_frames_are() {
         node.on(TXN, DONE).on(KEYS, json(200, "{'items':[]}"));
         client.setIfAbsent("a", "1").join();
-        node.on(BATCH, each(ok("1", 7, 2)));
+        node.on(BATCH, each(ok("1", 9, 2)));
 
         client.setIfAbsent("a", "1").join();
         client.get("a", AFTER_9).join();
@@ -167,30 +181,56 @@ class OlderNodesTest {
 
         assertThat(node.frames())
                 .extracting(CommandFrames.Command::kind)
-                .containsExactly(Kind.TRANSACTION, Kind.KEY, Kind.PLAIN);
+                .containsExactly(Kind.TRANSACTION, Kind.KEY, Kind.KEY, Kind.PLAIN);
+        assertThat(node.frames()).allMatch(frame -> frame.minIndex() == 0);
     }
 
     @Test
     void a_refusal_is_forgotten_after_a_minute() {
-        OlderNodes older = new OlderNodes();
-        ClientRequest read = ClientRequest.value("a").after(9);
-        assertThat(older.requestFor(read, System.nanoTime())).isSameAs(read);
-        long before = System.nanoTime();
+        AtomicLong now = new AtomicLong();
+        OlderNodes older = new OlderNodes(now::get);
+        List<Long> indexes = new ArrayList<>();
+        OlderNodes.Sender refusing = request -> {
+            indexes.add(request.frame().minIndex());
+            return CompletableFuture.failedFuture(
+                    request.frame().minIndex() > 0
+                            ? new InvalidCommand("the frame has the unknown kind 20", "malformed", "")
+                            : new RaftClientException.Unavailable("no leader", "no-leader", ""));
+        };
 
-        assertThat(older.refuse(read, new NodeResponse(node.url(), 400, "", UNKNOWN_KIND.body())))
-                .isTrue();
+        for (long seconds : List.of(0L, 59L, 60L)) {
+            now.set(TimeUnit.SECONDS.toNanos(seconds));
+            assertThat(older.send(ClientRequest.value("a").after(9), refusing)).isCompletedExceptionally();
+        }
 
-        assertThat(older.requestFor(read, before + TimeUnit.SECONDS.toNanos(59)))
-                .isNotSameAs(read);
-        assertThat(older.requestFor(read, System.nanoTime() + TimeUnit.SECONDS.toNanos(60)))
-                .isSameAs(read);
+        assertThat(indexes).containsExactly(9L, 0L, 0L, 9L, 0L);
+    }
+
+    @Test
+    void an_unknown_outcome_of_the_frame_outlasts_the_refusal_of_its_replacement() {
+        node.on(BATCH, broken(), each(UNKNOWN_KIND)).on(TXN, problem(403, "forbidden", "not-applied", false));
+
+        assertThat(client.transaction().delete("a").submit())
+                .failsWithin(WAIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(RaftClientException.OutcomeUnknown.class);
+    }
+
+    /** Thousands of listings would take all connections, also those that renewals need. */
+    @Test
+    void a_read_after_an_index_that_the_node_has_reached_stays_in_a_batch() {
+        node.on(BATCH, each(UNKNOWN_KIND), each(ok("1", 9, 2))).on(KEYS, json(200, "{'items':[]}"));
+
+        assertThat(client.get("a", AFTER_9).join()).contains("1");
+
+        assertThat(node.received(KEYS)).isEmpty();
     }
 
     @Test
     void a_frame_that_is_malformed_in_another_way_is_not_replaced() {
         node.on(BATCH, each(problem(400, "malformed", "not-applied", false))).on(TXN, DONE);
 
-        assertThat(client.setIfAbsent("a", "1"))
+        assertThat(client.transaction().delete("a").submit())
                 .failsWithin(WAIT)
                 .withThrowableThat()
                 .withCauseInstanceOf(InvalidCommand.class);
@@ -201,9 +241,10 @@ class OlderNodesTest {
     void a_frame_without_a_replacement_is_refused_once() {
         QueueQuery search = new QueueQuery(Question.OWN_TOKENS, "jobs", 0, 5, "host 7");
 
-        assertThat(Handles.contextOf(client)
-                        .leader()
-                        .send(ClientRequest.queue(search, Consistency.LINEARIZABLE, Duration.ZERO)))
+        ClientRequest frame = ClientRequest.queue(search, Consistency.LINEARIZABLE, Duration.ZERO);
+
+        assertThat(new OlderNodes(System::nanoTime)
+                        .send(frame, Handles.contextOf(client).leader()::send))
                 .failsWithin(WAIT)
                 .withThrowableThat()
                 .withCauseInstanceOf(InvalidCommand.class);
@@ -211,7 +252,8 @@ class OlderNodesTest {
     }
 
     @Test
-    void a_read_after_an_index_lists_its_key() {
+    void a_read_after_an_index_lists_its_key_if_the_batch_has_seen_an_earlier_state() {
+        node.on(BATCH, each(UNKNOWN_KIND), each(ok("0", 8, 2)), each(problem(404, "not-found", "not-applied", false)));
         node.on(KEYS, json(200, "{'items':[{'key':'a b','value':'1','version':7}]}"));
 
         assertThat(client.get("a b", AFTER_9).join()).contains("1");
@@ -224,18 +266,18 @@ class OlderNodesTest {
 
     @Test
     void a_key_that_is_too_long_for_a_path_is_read_linearizably_instead() {
-        node.on(BATCH, each(UNKNOWN_KIND), each(ok("1", 9, 2)));
+        node.on(BATCH, each(UNKNOWN_KIND), each(ok("0", 8, 2)), each(ok("1", 9, 2)));
 
         assertThat(client.get("ä".repeat(2_000), AFTER_9).join()).contains("1");
 
         assertThat(paths(BATCH).getLast()).isEqualTo(BATCH + "?forward=false");
-        assertThat(node.frames()).extracting(CommandFrames.Command::minIndex).containsExactly(9L, 0L);
+        assertThat(node.frames()).extracting(CommandFrames.Command::minIndex).containsExactly(9L, 0L, 0L);
     }
 
     @Test
     void a_query_after_an_index_names_it_in_the_path() {
         String read = "/api/v1/machine/read";
-        node.on(read, each(UNKNOWN_KIND), each(ok("1", 9, 2)));
+        node.on(read, each(UNKNOWN_KIND), each(ok("0", 8, 2)), each(ok("1", 9, 2)));
 
         assertThat(client.read(StandardCharsets.UTF_8.encode("?"), AFTER_9)
                         .join()
