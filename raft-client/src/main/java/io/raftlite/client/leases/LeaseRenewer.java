@@ -30,7 +30,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,8 +48,6 @@ public final class LeaseRenewer {
     /** A check that has failed, as for lack of memory, is repeated after this time. */
     private static final Duration CHECK_RETRY = Duration.ofMillis(200);
 
-    private static final long PROMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final Connections connections;
     private final LeaseRequests requests;
 
@@ -64,7 +61,9 @@ public final class LeaseRenewer {
     /** The leases that may get further users, the oldest first, so that a surplus stays unused and expires. */
     private final Set<LeaseState> shared = new LinkedHashSet<>();
 
-    private boolean isOpening;
+    /** The TTLs for which a request to open leases is in flight. */
+    private final Set<Duration> opening = new HashSet<>();
+
     private boolean isTimed;
     private long wakeNanos;
     private Future<?> timer = CompletableFuture.completedFuture(null);
@@ -102,12 +101,11 @@ public final class LeaseRenewer {
             unsent.add(opened);
             opened.openByNanos = now + openNanos;
             setTimer(openNanos);
-            if (isOpening) {
+            if (!opening.add(ttl)) {
                 return lease;
             }
-            isOpening = true;
         }
-        openNext();
+        openNext(ttl);
         return lease;
     }
 
@@ -139,37 +137,30 @@ public final class LeaseRenewer {
     }
 
     /**
-     * Opens the next leases with the same time to live: the first one at once, and those that come before its response together.
+     * Opens the next leases with this time to live: the first one at once, and those that come before its response together.
      * The client chooses the ids, so that a repeated request opens no second lease.
      */
-    private void openNext() {
+    private void openNext(Duration ttl) {
         List<LeaseState> next;
         synchronized (this) {
             unsent.removeIf(lease -> lease.opened().isDone());
             next = unsent.stream()
-                    .filter(lease -> lease.ttl().equals(unsent.get(0).ttl()))
+                    .filter(lease -> lease.ttl().equals(ttl))
                     .limit(MAX_OPENED_TOGETHER)
                     .toList();
             unsent.removeAll(new HashSet<>(next));
-            isOpening = !next.isEmpty();
-            if (!isOpening) {
+            if (next.isEmpty()) {
+                opening.remove(ttl);
                 return;
             }
         }
         long begun = System.nanoTime();
         next.forEach(lease -> lease.renewed(begun));
-        var _ = requests.open(next).whenComplete((response, failure) -> opened(next, begun, failure));
+        var _ = requests.open(next).whenComplete((response, failure) -> opened(next, failure));
     }
 
-    private void opened(List<LeaseState> leases, long begun, @Nullable Throwable failure) {
-        long tookNanos = System.nanoTime() - begun;
-        if (failure == null && tookNanos < PROMPT_NANOS) {
-            synchronized (this) {
-                // Waiting behind a request that works is no failure of the cluster.
-                unsent.forEach(lease -> lease.openByNanos += tookNanos);
-            }
-        }
-        openNext();
+    private void opened(List<LeaseState> leases, @Nullable Throwable failure) {
+        openNext(leases.getFirst().ttl());
         if (failure != null) {
             lose(leases, ClientFutures.toClientException(failure));
             return;

@@ -267,20 +267,32 @@ class LeaseRenewerTest {
         assertThat(opening.opened()).succeedsWithin(WAIT);
     }
 
-    /** Each time to live needs its own request, and each of those would take the whole timeout. */
+    /** A thousand leases share a request, and each of those would take the whole timeout. */
     @Test
     void the_timeout_for_opening_a_lease_includes_the_wait_for_earlier_ones() {
         node.silentFor(PATH);
         try (RaftClient hasty = hasty()) {
-            for (int days = 1; days < 365; days++) {
-                hasty.lease(Duration.ofDays(days));
+            for (int i = 0; i < 20_000; i++) {
+                hasty.lease(DAY);
             }
 
-            assertThat(hasty.lease(Duration.ofDays(365)).opened())
+            assertThat(hasty.lease(DAY).opened())
                     .failsWithin(WAIT)
                     .withThrowableThat()
                     .withMessageContaining("not opened in time");
         }
+    }
+
+    /** Otherwise the requests of many TTLs would use up the timeout of the last one. */
+    @Test
+    void a_lease_does_not_wait_for_the_opening_of_one_with_another_ttl() throws InterruptedException {
+        node.silentFor(PATH);
+        client.lease(DAY);
+        node.awaitSilenced();
+
+        Lease other = client.lease(Duration.ofHours(1));
+
+        Awaitility.await().atMost(WAIT).until(() -> node.received(PATH).getLast().body().contains(other.id()));
     }
 
     private RaftClient hasty() {
