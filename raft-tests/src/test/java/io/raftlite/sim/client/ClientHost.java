@@ -59,7 +59,8 @@ final class ClientHost extends ProcessHost {
         if (jvm() != null && old != null && old.isWorking()) {
             jvm().enterIn(0, () -> {
                 old.close();
-                if (run.hasFaults()) {
+                // Several of these tasks may have waited for the end of a pause.
+                if (run.hasFaults() && program == old) {
                     runProgram();
                 }
             });
