@@ -292,7 +292,9 @@ class LeaseRenewerTest {
 
         Lease other = client.lease(Duration.ofHours(1));
 
-        Awaitility.await().atMost(WAIT).until(() -> node.received(PATH).getLast().body().contains(other.id()));
+        Awaitility.await()
+                .atMost(WAIT)
+                .until(() -> node.received(PATH).getLast().body().contains(other.id()));
     }
 
     private RaftClient hasty() {
