@@ -17,6 +17,7 @@ import io.raftlite.client.FakeNode.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -296,5 +297,53 @@ class PlaceStatesTest {
         loseLease();
 
         assertThat(place.closeAsync()).succeedsWithin(WAIT);
+    }
+
+    /** A lock would take a lost lease for a reason to try again. */
+    @Test
+    void a_place_whose_lease_is_refused_fails_for_that_reason() {
+        CountDownLatch responses = new CountDownLatch(1);
+        node.on(LEASES, FORBIDDEN).heldBy(responses);
+        Place place = client.takePlace("jobs", "", client.lease(DAY), DAY);
+
+        responses.countDown();
+
+        assertFails(place.first(), "forbidden");
+    }
+
+    @Test
+    void a_waiter_ends_with_its_client_although_its_lease_belongs_to_another() throws InterruptedException {
+        RaftClient other = FakeNode.connect(node.url());
+        Place place = other.takePlace("jobs", "", lease, DAY);
+        polls.awaitRequest();
+
+        other.close();
+        polls.respond(behind(41));
+
+        assertFails(place.first(), "closed");
+    }
+
+    @Test
+    void a_waiter_that_has_given_up_begins_no_transaction_and_leaves_nothing_in_its_lease()
+            throws InterruptedException {
+        Place place = waiting();
+
+        polls.respond(FORBIDDEN);
+
+        assertFails(place.first(), "forbidden");
+        assertThatThrownBy(place::transaction).isInstanceOf(IllegalStateException.class);
+        assertThat(lease.user().lose()).as("listeners that the lease keeps").isEmpty();
+    }
+
+    @Test
+    void a_program_that_polls_a_waiter_gets_one_future_until_the_wait_is_over() throws InterruptedException {
+        Place place = waiting();
+        CompletableFuture<Long> polled = place.first();
+        assertThat(place.first()).isSameAs(polled);
+        polled.cancel(false);
+
+        place.close();
+
+        assertFails(place.first(), "place-left");
     }
 }

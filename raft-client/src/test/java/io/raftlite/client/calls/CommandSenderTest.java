@@ -183,4 +183,18 @@ class CommandSenderTest {
 
         assertThat(sizes.size() < 3).as("whether %s has a shared batch", sizes).isEqualTo(isShared);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_write_that_waits_for_a_session_fails_when_its_handle_or_its_client_is_closed(boolean isHandle)
+            throws InterruptedException {
+        node.on("/groups/g" + SESSIONS, FakeNode.silent());
+        RaftClient handle = client.group("g");
+        CompletableFuture<?> write = handle.set("a", "1");
+        node.awaitSilenced();
+
+        (isHandle ? handle : client).close();
+
+        assertThat(write).failsWithin(WAIT).withThrowableThat().withMessageContaining("closed; nothing was done");
+    }
 }

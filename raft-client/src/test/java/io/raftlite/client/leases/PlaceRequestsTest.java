@@ -5,14 +5,24 @@ import static io.raftlite.client.FakeLocks.LEASE_OPENED;
 import static io.raftlite.client.FakeLocks.PATH;
 import static io.raftlite.client.FakeLocks.behind;
 import static io.raftlite.client.FakeLocks.first;
+import static io.raftlite.client.FakeLocks.found;
+import static io.raftlite.client.FakeLocks.key;
+import static io.raftlite.client.FakeLocks.removedKeys;
+import static io.raftlite.client.FakeLocks.requests;
+import static io.raftlite.client.FakeNode.broken;
 import static io.raftlite.client.FakeNode.ok;
+import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.Handles;
+import io.raftlite.client.Lease;
 import io.raftlite.client.ManualResponses;
 import io.raftlite.client.Place;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException.OutcomeUnknown;
+import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.CommandFrames.Kind;
 import io.raftlite.protocol.SessionWindow;
@@ -23,12 +33,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The frames that take a place, and that ask for its rank. */
 class PlaceRequestsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration DAY = Duration.ofDays(1);
     private static final String SESSIONS = "/api/v1/sessions";
+    private static final Response FORBIDDEN = problem(403, "forbidden", "not-applied", false);
 
     private final FakeNode node = new FakeNode().on(LEASES, LEASE_OPENED).on(PATH, first(41));
     private final RaftClient client = FakeNode.connect(node.url());
@@ -144,5 +157,72 @@ class PlaceRequestsTest {
 
         assertThat(place.first()).succeedsWithin(WAIT);
         assertThat(polls()).containsExactly("consistency=stale&forward=false");
+    }
+
+    private PlaceRequests unsent() {
+        Lease lease = client.sharedLease(DAY).opened().join();
+        return new PlaceRequests(Handles.contextOf(client), "jobs", "", Handles.userOf(lease));
+    }
+
+    @Test
+    void a_place_is_not_taken_once_its_removal_has_begun() {
+        PlaceRequests place = unsent();
+        place.remove().join();
+
+        var _ = place.join(_ -> {});
+
+        lock(client).join();
+        assertThat(requests(node)).containsExactly("POST jobs");
+    }
+
+    @Test
+    void an_unknown_result_is_neither_fetched_nor_searched_after_the_lease_is_over() {
+        node.on(PATH, broken(), FORBIDDEN);
+        PlaceRequests place = unsent();
+        Handles.expireLeases(client);
+
+        assertThat(place.join(_ -> {})).failsWithin(WAIT).withThrowableThat().withCauseInstanceOf(OutcomeUnknown.class);
+
+        assertThat(place.remove()).succeedsWithin(WAIT);
+        assertThat(requests(node)).containsExactly("POST jobs", "POST jobs");
+    }
+
+    /** The close of a client ends its leases only here. In the cluster, the place would block its lock for a TTL. */
+    @Test
+    void a_lost_place_is_searched_after_the_client_is_closed() {
+        node.on(PATH, broken(), problem(409, "restored", "not-applied", false), found(41), found());
+        PlaceRequests place = unsent();
+        assertThat(place.join(_ -> {})).failsWithin(WAIT);
+        client.close();
+
+        assertThat(place.remove()).succeedsWithin(WAIT);
+
+        assertThat(removedKeys(node)).containsExactly(key("jobs", 41));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_refused_removal_is_repeated_unless_the_lease_is_over(boolean isOver) {
+        node.on(PATH, first(41), FORBIDDEN, first(41));
+        PlaceRequests place = unsent();
+        String lease = client.sharedLease(DAY).id();
+        place.join(_ -> {}).join();
+        if (isOver) {
+            Handles.expireLeases(client);
+        }
+
+        assertThat(place.remove().handle((_, failure) -> failure != null))
+                .succeedsWithin(WAIT)
+                .isEqualTo(isOver);
+
+        assertThat(client.sharedLease(DAY).id()).isNotEqualTo(lease);
+    }
+
+    /** A lock then tries again with another lease. */
+    @Test
+    void a_place_with_an_unknown_outcome_fails_as_expired_if_the_cluster_has_ended_its_lease() {
+        node.on(PATH, broken(), problem(410, "lease-expired", "not-applied", false));
+
+        assertThat(lock(client)).failsWithin(WAIT).withThrowableThat().withCauseInstanceOf(Refused.class);
     }
 }

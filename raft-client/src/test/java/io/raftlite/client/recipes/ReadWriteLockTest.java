@@ -89,6 +89,7 @@ class ReadWriteLockTest {
                             "POST catalogue",
                             "GET catalogue/45");
             assertThat(node.received(QUEUE + "?").getFirst().body()).endsWith(" (shared)");
+            assertThat(node.received(WATCH)).as("watches of the holders").isEmpty();
             assertThat(node.received(TXN).getFirst().body()).contains("\"set\":\"" + key(HOLDERS, 45));
         }
 

@@ -1,0 +1,93 @@
+package io.raftlite.client.leases;
+
+import static io.raftlite.client.FakeLocks.LEASES;
+import static io.raftlite.client.FakeLocks.LEASE_OPENED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.client.FakeNode;
+import io.raftlite.client.Handles;
+import io.raftlite.client.RaftClient;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** One user of a shared lease. */
+class LeaseUserTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration DAY = Duration.ofDays(1);
+
+    private final FakeNode node = new FakeNode().on(LEASES, LEASE_OPENED);
+    private final RaftClient client = FakeNode.connect(node.url());
+    private final LeaseUser user =
+            Handles.userOf(client.sharedLease(DAY).opened().join());
+    private final Runnable place = () -> {};
+
+    @AfterEach
+    void close() {
+        client.close();
+        node.close();
+    }
+
+    private void loseLease() {
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        user.onLost(() -> lost.complete(null));
+        Handles.expireLeases(client);
+        assertThat(lost).succeedsWithin(WAIT);
+    }
+
+    /** After a pause, the thread of the program may run before the timer does. */
+    @Test
+    void a_user_is_not_alive_after_the_ttl_although_nobody_has_notified_it() {
+        user.addPlace(place);
+
+        Handles.renewerOf(client).left(Handles.leasesOf(client)).forEach(LeaseState::end);
+
+        assertThat(user.isAlive()).isFalse();
+        assertThat(user.hold(place)).isFalse();
+    }
+
+    @Test
+    void a_place_that_was_removed_is_not_held() {
+        user.addPlace(place);
+        user.removePlace(place);
+
+        assertThat(user.hold(place)).isFalse();
+    }
+
+    @Test
+    void a_user_that_is_closed_twice_does_not_free_the_lease_of_another() {
+        client.sharedLease(DAY);
+        LeaseState lease =
+                Handles.renewerOf(client).left(Handles.leasesOf(client)).getFirst();
+
+        user.closeAsync().join();
+        user.closeAsync().join();
+
+        assertThat(lease.isFree()).isFalse();
+    }
+
+    @Test
+    void a_closed_user_is_not_notified_of_a_loss() {
+        loseLease();
+        user.closeAsync().join();
+        AtomicBoolean isNotified = new AtomicBoolean();
+
+        user.onLost(() -> isNotified.set(true));
+
+        assertThat(isNotified).isFalse();
+    }
+
+    /** The cluster does not count the time of an outage, so the next holder would wait for a whole TTL. */
+    @Test
+    void the_last_user_of_a_lost_lease_revokes_it() {
+        loseLease();
+
+        var _ = user.closeAsync();
+
+        await().atMost(WAIT)
+                .until(() -> !node.received(LEASES + "/" + user.id()).isEmpty());
+    }
+}
