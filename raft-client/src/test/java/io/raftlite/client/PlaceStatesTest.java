@@ -346,4 +346,10 @@ class PlaceStatesTest {
 
         assertFails(place.first(), "place-left");
     }
+
+    /** Its key exists, so the transaction would be done beside the holder. */
+    @Test
+    void a_waiter_begins_no_transaction() throws InterruptedException {
+        assertThatThrownBy(waiting()::transaction).isInstanceOf(IllegalStateException.class);
+    }
 }
