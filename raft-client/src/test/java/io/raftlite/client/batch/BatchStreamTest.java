@@ -171,6 +171,27 @@ class BatchStreamTest {
         }
     }
 
+    /** Requests may still reach the right node on an older connection, so nothing else would end the stream. */
+    @Test
+    void a_stream_that_another_cluster_declines_is_closed() throws IOException {
+        try (FakeNode endpoint = new FakeNode().on("/work", new FakeNode.Response(200, "{}").ofDisks("s1 s2"));
+                Handles other = new Handles(LONG, endpoint.url())) {
+            HttpCaller learner = other.group().caller();
+            learner.get(endpoint.url(), "/work", LONG).join();
+            openStream(other);
+            Deadline deadline = Deadline.in(LONG);
+            new BatchCaller(learner, other.queues())
+                    .call(url, new Attempt(ClientRequest.command("SET x=1"), false, deadline, deadline, (_, _) -> {}));
+            ByteBuffer declined = ByteBuffer.allocate(64);
+
+            new StreamFrames.Response(read().number, StreamFrames.DECLINED, "x1 x2", "", "", ByteBuffer.allocate(0))
+                    .appendTo(size -> declined);
+            stream.getOutputStream().write(declined.array(), 0, declined.position());
+
+            assertThat(stream.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
     /** Without disks to name, nothing on the stream would make another cluster decline the batch. */
     @Test
     void a_batch_for_a_learned_address_waits_for_a_probe_while_the_disks_are_unknown() throws IOException {
