@@ -23,6 +23,8 @@ class LeaseUserTest {
     private final RaftClient client = FakeNode.connect(node.url());
     private final LeaseUser user =
             Handles.userOf(client.sharedLease(DAY).opened().join());
+
+    @SuppressWarnings("UnnecessaryLambda") // A place is known by the identity of its listener.
     private final Runnable place = () -> {};
 
     @AfterEach
