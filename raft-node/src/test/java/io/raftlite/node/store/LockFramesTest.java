@@ -3,6 +3,7 @@ package io.raftlite.node.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
@@ -250,6 +251,24 @@ class LockFramesTest {
 
         awaitNoWait(0);
         assertThat(ahead(connect(waiterToken).send(BATCH, rankOf(own)))).isOne();
+    }
+
+    @Test
+    void a_wait_behind_large_batches_ends_although_its_stream_was_closed_before_it_began() throws Exception {
+        assumeTrue(wire == Wire.STREAM, "only a stream keeps batches in order");
+        join(lease);
+        long own = join(lease);
+        byte[][] large = new byte[1_000][];
+        Arrays.fill(large, CommandFrames.command(UTF_8.encode("SET jobs/x=" + "x".repeat(100))));
+        FrameConnection waiter = connect(waiterToken);
+
+        waiter.send(BATCH, large)
+                .send(BATCH + "?wait=1m", rankOf(own))
+                .send(BATCH, CommandFrames.command(UTF_8.encode("SET jobs/after=1")))
+                .close();
+
+        await().atMost(LIMIT).until(() -> admin.get("jobs/after").join().isPresent());
+        awaitNoWait(0);
     }
 
     @Test
