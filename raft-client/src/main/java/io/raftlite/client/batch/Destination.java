@@ -30,7 +30,7 @@ public final class Destination {
     private final HttpCaller caller;
     private final URI node;
     private final String path;
-    private final String groupPath;
+    private final String target;
     private final boolean hasToken;
     private final AttemptQueue waiting = new AttemptQueue();
     private final ArrayDeque<Flight> inFlight = new ArrayDeque<>();
@@ -64,7 +64,7 @@ public final class Destination {
         this.node = node;
         this.path = path;
         this.hasToken = caller.authorization(node).isPresent();
-        this.groupPath = Endpoint.groupPath(node);
+        this.target = Endpoint.groupPath(node) + path;
     }
 
     HttpCaller caller() {
@@ -86,7 +86,7 @@ public final class Destination {
 
     /** Returns the path below the port of the node, so with the group. */
     String target(Flight flight) {
-        return groupPath.concat(path(flight));
+        return flight.isAlone() ? Endpoint.groupPath(node).concat(path(flight)) : target;
     }
 
     void add(Attempt attempt) {

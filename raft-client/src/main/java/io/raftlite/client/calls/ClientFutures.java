@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.text.ClientCodes;
+import io.raftlite.common.Futures;
 import io.raftlite.protocol.ErrorCodes;
 import java.time.Duration;
 import java.util.Set;
@@ -117,7 +118,7 @@ public final class ClientFutures {
     }
 
     private static No requireNo(Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = Futures.unwrap(failure);
         if (cause instanceof No no) {
             return no;
         }
@@ -163,14 +164,8 @@ public final class ClientFutures {
 
     /** Returns the reason of a failed call. */
     public static RaftClientException toClientException(@Nullable Throwable failure) {
-        Throwable cause = failure == null ? new IllegalStateException("no cause") : unwrap(failure);
+        Throwable cause = failure == null ? new IllegalStateException("no cause") : Futures.unwrap(failure);
         return cause instanceof RaftClientException known ? known : failed(cause);
-    }
-
-    /** Returns the cause of a future's failure, without the wrapper. */
-    static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     /** Returns the error for all calls of a closed client. */

@@ -8,6 +8,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Futures;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class RequestQueue extends BoundedSendQueue {
         if (failure == null) {
             request.response().complete(response);
         } else {
-            request.response().completeExceptionally(ClientFutures.unwrap(failure));
+            request.response().completeExceptionally(Futures.unwrap(failure));
         }
     }
 

@@ -12,6 +12,7 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Futures;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.SessionWindow;
 import java.time.Duration;
@@ -182,7 +183,7 @@ final class SessionWriter extends BoundedSendQueue {
     }
 
     private static RaftClientException notOpened(@Nullable Throwable failure) {
-        Throwable cause = failure == null ? null : ClientFutures.unwrap(failure);
+        Throwable cause = failure == null ? null : Futures.unwrap(failure);
         if (cause instanceof RaftClientException reason) {
             return reason;
         }
@@ -200,7 +201,7 @@ final class SessionWriter extends BoundedSendQueue {
     }
 
     private void completed(Numbered numbered, @Nullable NodeResponse response, @Nullable Throwable failure) {
-        Throwable cause = failure == null ? null : ClientFutures.unwrap(failure);
+        Throwable cause = failure == null ? null : Futures.unwrap(failure);
         boolean isExpired = cause instanceof RaftClientException reason
                 && EXPIRY_CODES.contains(reason.code())
                 && (reason instanceof Refused || reason instanceof OutcomeUnknown);

@@ -9,6 +9,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RequestOptions;
 import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.Futures;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.ErrorCodes;
@@ -19,9 +20,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +71,7 @@ public final class OlderNodes {
             return known.get().send(bound);
         }
         return sender.send(frame).exceptionallyCompose(failure -> {
-            if (!(unwrap(failure) instanceof RaftClientException first) || !isUnknownKind(first)) {
+            if (!(Futures.unwrap(failure) instanceof RaftClientException first) || !isUnknownKind(first)) {
                 return CompletableFuture.failedFuture(failure);
             }
             Replacement replacement = replacement(frame).orElseThrow(() -> first);
@@ -81,10 +82,6 @@ public final class OlderNodes {
         });
     }
 
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     private static boolean isUnknownKind(RaftClientException refusal) {
         return refusal.code().equals(ErrorCodes.MALFORMED)
                 && String.valueOf(refusal.getMessage()).contains("unknown kind");
@@ -92,7 +89,7 @@ public final class OlderNodes {
 
     /** The frame may have reached a newer node before it was refused. A failure of its replacement says nothing about that attempt. */
     private static Throwable outcomeOfBoth(RaftClientException first, Throwable second) {
-        return first instanceof OutcomeUnknown && unwrap(second) instanceof RaftClientException last
+        return first instanceof OutcomeUnknown && Futures.unwrap(second) instanceof RaftClientException last
                 ? new OutcomeUnknown(first.getMessage() + "; then " + last.getMessage(), last.code(), first.hint())
                 : second;
     }
@@ -143,10 +140,10 @@ public final class OlderNodes {
         ClientRequest read =
                 (isOfKey ? ClientRequest.value(key(frame)) : ClientRequest.query(frame.bytes())).with(plain);
         CompletableFuture<NodeResponse> first = sender.send(read);
+        Supplier<CompletableFuture<NodeResponse>> waiting =
+                () -> isOfKey ? awaitValue(frame, plain, sender) : sender.send(awaiting(read, frame.minIndex()));
         return first.handle((response, failure) -> mayBeBefore(frame.minIndex(), response, failure))
-                .thenCompose(isEarly -> !isEarly
-                        ? first
-                        : isOfKey ? awaitValue(frame, plain, sender) : sender.send(awaiting(read, frame.minIndex())));
+                .thenCompose(isEarly -> isEarly ? waiting.get() : first);
     }
 
     /** A rejection by the state machine has no index. */
@@ -155,7 +152,7 @@ public final class OlderNodes {
             return response.done().orElseThrow().index() < index;
         }
         return failure != null
-                && unwrap(failure) instanceof RaftClientException reason
+                && Futures.unwrap(failure) instanceof RaftClientException reason
                 && !reason.isRetryable()
                 && !reason.code().equals(ErrorCodes.CLUSTER_REPLACED);
     }

@@ -55,12 +55,6 @@ final class RecipeSupport {
         var _ = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
     }
 
-    /** Returns a token as the end of a key in a queue. */
-    static String number(long token) {
-        String digits = Long.toString(token);
-        return "0".repeat(20 - digits.length()) + digits;
-    }
-
     /** Returns the process id and the host name. */
     static String process() {
         return Host.PROCESS;
