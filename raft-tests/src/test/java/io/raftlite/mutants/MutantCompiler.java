@@ -82,8 +82,7 @@ final class MutantCompiler {
         String mutated = mutated(mutant);
         StringWriter complaints = new StringWriter();
         try (Memory memory = new Memory(compiler.getStandardFileManager(null, null, null))) {
-            List<String> options =
-                    List.of("-proc:none", "-implicit:none", "-nowarn", "--release", "17", "-classpath", classPath);
+            List<String> options = List.of("-proc:none", "-implicit:none", "-nowarn", "-classpath", classPath);
             boolean compiled = compiler.getTask(
                             complaints, memory, null, options, null, List.of(new Source(path, mutated)))
                     .call();
