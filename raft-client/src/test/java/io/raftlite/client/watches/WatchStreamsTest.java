@@ -1,11 +1,18 @@
 package io.raftlite.client.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.Handles;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.http.SseReader;
+import io.raftlite.protocol.ApiRoute;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +72,22 @@ class WatchStreamsTest {
 
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> !node.received("/api/v1/subscriptions").isEmpty());
+    }
+
+    @Test
+    void a_node_that_hangs_delays_a_new_stream_by_one_attempt_only() {
+        try (RaftClient impatient = FakeNode.settings(node.url())
+                        .attemptTimeout(Duration.ofMillis(50))
+                        .build();
+                SseReader reader = new SseReader(
+                        Handles.groupOf(impatient).own().caller(),
+                        node.url(),
+                        ClientRequest.post(ApiRoute.SUBSCRIPTIONS, new JsonObject()),
+                        new KnownIncarnation(),
+                        Duration.ofDays(1),
+                        /* forwards= */ false)) {
+            assertThatThrownBy(reader::open).isInstanceOf(SocketTimeoutException.class);
+        }
     }
 
     @Test
