@@ -16,7 +16,9 @@ final class ClientRecipeAccess extends RecipeAccess {
 
     @Override
     public Place joinReaders(RaftClient client, String name, String text, Lease lease, Duration atMost) {
-        return client.coordination().places().begin(name + QueueQuery.HELD_BY, text, lease, atMost, Place.Use.READER);
+        return client.coordination()
+                .places()
+                .begin(LockQueues.requireName(name) + QueueQuery.HELD_BY, text, lease, atMost, Place.Use.READER);
     }
 
     @Override

@@ -58,6 +58,11 @@ class ReadWriteLockTest {
                         .collect(Collectors.joining(",", "{\"items\":[", "]}")));
     }
 
+    @Test
+    void a_wrong_name_is_refused_as_the_reader_has_written_it() {
+        assertThatThrownBy(() -> ReadWriteLock.read(client, "a b", WAIT)).hasMessageContaining("'a b'");
+    }
+
     /** A reader is first among the holders also while a writer holds the lock, so it must always ask. */
     @Test
     void a_reader_joins_the_holders_at_once_if_no_writer_came_before_it() {
