@@ -98,6 +98,22 @@ class LeaseOwnerTest {
         assertThat(open(client.group("jobs")).id()).isNotEqualTo(revoked.id());
     }
 
+    /** The next handle would hold its locks under a lease that the exit is about to revoke. */
+    @Test
+    void a_lease_that_becomes_free_during_the_exit_of_its_handle_does_not_pass_to_the_next() {
+        RaftClient first = client.group("jobs");
+        Lease ending = open(first);
+        CompletableFuture<String> next = new CompletableFuture<>();
+        ending.onLost(() -> {
+            ending.close();
+            next.complete(client.group("jobs").sharedLease(TTL).id());
+        });
+
+        first.end(Duration.ZERO);
+
+        assertThat(next).succeedsWithin(Duration.ofMinutes(1)).isNotEqualTo(ending.id());
+    }
+
     @Test
     void a_client_opens_no_lease_once_the_exit_has_begun() {
         client.end(Duration.ZERO);

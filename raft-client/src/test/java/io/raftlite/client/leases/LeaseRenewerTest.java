@@ -13,6 +13,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.calls.ClientFutures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,29 @@ class LeaseRenewerTest {
 
         assertThat(lease.isAlive(12 * second)).isTrue();
         assertThat(lease.isAlive(13 * second - 1)).isFalse();
+    }
+
+    @Test
+    void a_lease_ends_earlier_by_the_notice_that_its_owner_wants() {
+        long second = TimeUnit.SECONDS.toNanos(1);
+        var _ = Handles.leasesOf(client).loseEarly(Duration.ofSeconds(5));
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), Duration.ofSeconds(20), false, 0);
+        lease.open();
+
+        assertThat(lease.isAlive(14 * second - 1)).isTrue();
+        assertThat(lease.isAlive(14 * second)).isFalse();
+        assertThat(lease.heldNanos(14 * second)).isEqualTo(5 * second);
+    }
+
+    @Test
+    void a_lease_needs_its_next_check_when_it_is_due_and_during_a_renewal_when_it_ends() {
+        long second = TimeUnit.SECONDS.toNanos(1);
+        LeaseState lease = new LeaseState(Handles.leasesOf(client), Duration.ofSeconds(30), false, 0);
+        assertThat(lease.nextNanos(4 * second)).isEqualTo(6 * second);
+
+        lease.isRenewing = true;
+
+        assertThat(lease.nextNanos(12 * second)).isEqualTo(17 * second);
     }
 
     @Test
@@ -240,15 +265,68 @@ class LeaseRenewerTest {
 
     @Test
     void a_lease_whose_opening_took_its_whole_ttl_is_open_after_a_renewal() {
-        CountDownLatch responses = new CountDownLatch(1);
-        node.on(RENEW, RENEWED).heldBy(responses);
-        Lease lease = client.lease(DAY);
-        stateOf(lease).renewed(System.nanoTime() - DAY.toNanos());
-
-        responses.countDown();
+        Lease lease = openedLate(_ -> RENEWED);
 
         assertThat(lease.opened()).succeedsWithin(WAIT).matches(Lease::isAlive);
         assertThat(node.received(RENEW)).isNotEmpty();
+    }
+
+    @Test
+    void a_lease_whose_opening_took_its_whole_ttl_fails_with_the_refusal_of_its_renewal() {
+        Lease lease = openedLate(_ -> problem(403, "forbidden", "not-applied", false));
+
+        assertThat(lease.opened()).failsWithin(WAIT).withThrowableThat().withMessageContaining("it is forbidden");
+    }
+
+    @Test
+    void a_lease_that_the_cluster_has_ended_during_its_opening_is_never_alive() {
+        Lease lease = openedLate(LeaseRenewerTest::expired);
+
+        assertThat(lease.opened()).failsWithin(WAIT).withThrowableThat().withMessageContaining("has ended the lease");
+        assertThat(lease.isAlive()).isFalse();
+    }
+
+    /** Returns a lease whose TTL is over when the response to its opening comes. */
+    private Lease openedLate(Function<Lease, Response> renewal) {
+        CountDownLatch responses = new CountDownLatch(1);
+        node.heldBy(responses);
+        Lease lease = client.lease(DAY);
+        node.on(RENEW, renewal.apply(lease));
+        stateOf(lease).renewed(System.nanoTime() - DAY.toNanos());
+        responses.countDown();
+        return lease;
+    }
+
+    private static Response expired(Lease lease) {
+        return new Response(200, "{\"renewed\":[],\"expired\":[\"" + lease.id() + "\"]}");
+    }
+
+    /** Nobody would renew or revoke it. */
+    @Test
+    void a_lease_that_has_failed_while_it_waited_for_an_earlier_one_is_not_opened() {
+        CountDownLatch responses = new CountDownLatch(1);
+        node.heldBy(responses);
+        client.lease(DAY);
+        Lease failed = client.lease(DAY);
+        Lease last = client.lease(DAY);
+        Handles.renewerOf(client).lose(List.of(stateOf(failed)), ClientFutures.closed());
+
+        responses.countDown();
+
+        assertThat(last.opened()).succeedsWithin(WAIT);
+        assertThat(node.received(PATH)).noneMatch(asked -> asked.body().contains(failed.id()));
+    }
+
+    @Test
+    void a_client_that_waits_for_its_releases_fails_only_the_leases_that_are_not_open() {
+        Lease open = client.lease(DAY).opened().join();
+        node.silentFor(PATH);
+        Lease opening = client.lease(DAY);
+
+        Handles.renewerOf(client).failUnopened(Handles.leasesOf(client));
+
+        assertThat(opening.opened()).failsWithin(WAIT).withThrowableThat().withMessageContaining("closed");
+        assertThat(open.isAlive()).isTrue();
     }
 
     @Test
@@ -357,6 +435,22 @@ class LeaseRenewerTest {
         assertThat(other.isAlive()).isTrue();
     }
 
+    /** Its last user may still be stopping its work. */
+    @Test
+    void a_shared_lease_is_kept_for_a_ttl_after_the_required_key_of_its_last_user_is_deleted() {
+        node.on(RENEW, RENEWED).on("/submit", problem(404, "not-found", "applied", false));
+        Lease lease = client.sharedLease(DAY).opened().join();
+        stateOf(lease).usedUntil(System.nanoTime() - DAY.toNanos());
+        lease.requireKey("a");
+        CountDownLatch lost = new CountDownLatch(1);
+        lease.onLost(lost::countDown);
+
+        Handles.userOf(lease).renewNow();
+
+        await(lost);
+        assertThat(stateOf(lease).isUnused(System.nanoTime())).isFalse();
+    }
+
     @Test
     void a_lease_that_is_not_shared_is_over_when_its_required_key_is_deleted() {
         node.on(RENEW, RENEWED).on("/submit", problem(404, "not-found", "applied", false));
@@ -377,13 +471,27 @@ class LeaseRenewerTest {
     void a_shared_lease_that_is_lost_without_a_user_is_revoked() {
         Lease lease = client.sharedLease(DAY).opened().join();
         lease.close();
-        node.on(RENEW, new Response(200, "{\"renewed\":[],\"expired\":[\"" + lease.id() + "\"]}"));
+        node.on(RENEW, expired(lease));
 
         Handles.userOf(lease).renewNow();
 
         Awaitility.await()
                 .atMost(WAIT)
                 .until(() -> !node.received(PATH + "/" + lease.id()).isEmpty());
+    }
+
+    @Test
+    void a_key_that_a_renewal_confirms_is_not_read() {
+        node.on(RENEW, new Response(200, "{\"renewed\":[],\"expired\":[],\"checked\":{\"keys\":[\"a\"]}}"));
+        node.on("/submit", problem(404, "not-found", "applied", false));
+        Lease lease = client.lease(DAY).opened().join();
+        CompletableFuture<Boolean> exists = new CompletableFuture<>();
+        lease.monitorKey("a", exists::complete);
+
+        Handles.userOf(lease).renewNow();
+
+        assertThat(exists).succeedsWithin(WAIT).isEqualTo(true);
+        assertThat(node.received(RENEW).getFirst().pathAndQuery()).contains("check=a");
     }
 
     @Test
@@ -487,6 +595,11 @@ class LeaseRenewerTest {
         for (Duration ttl : List.of(Duration.ZERO, Duration.ofMillis(999), Duration.ofDays(366))) {
             assertThatThrownBy(() -> client.lease(ttl)).isInstanceOf(InvalidCommand.class);
         }
+    }
+
+    @Test
+    void the_longest_time_to_live_is_a_year() {
+        assertThat(client.lease(Duration.ofDays(365)).opened()).succeedsWithin(WAIT);
     }
 
     @Test

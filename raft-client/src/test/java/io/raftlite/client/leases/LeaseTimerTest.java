@@ -109,6 +109,21 @@ class LeaseTimerTest {
         assertThat(daysUntilCheck()).isEqualTo(10);
     }
 
+    /** The report of the loss may fail for lack of memory, and then only another check notifies the holder. */
+    @Test
+    void a_check_that_finds_the_last_lease_lost_is_followed_by_another() {
+        client.lease(TTL).opened().join();
+        Future<?> finding;
+        synchronized (Handles.renewerOf(client)) {
+            Handles.expireLeases(client);
+            finding = timer();
+        }
+
+        await().atMost(WAIT).until(finding::isCancelled);
+
+        assertThat(timer()).isNotSameAs(finding);
+    }
+
     @Test
     void the_timer_stops_with_the_client() {
         client.lease(TTL).opened().join();

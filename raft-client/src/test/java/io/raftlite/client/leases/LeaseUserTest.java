@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.Handles;
+import io.raftlite.client.ManualResponses;
 import io.raftlite.client.RaftClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +54,34 @@ class LeaseUserTest {
     }
 
     @Test
+    void a_lease_whose_ttl_is_over_gets_no_further_user_although_no_check_has_found_that() {
+        user.state().end();
+
+        assertThat(client.sharedLease(DAY).id()).isNotEqualTo(user.id());
+    }
+
+    @Test
+    void a_lease_gets_further_users_after_a_renewal() throws InterruptedException {
+        node.silentFor(LEASES + "/renew");
+
+        user.renewNow();
+        node.awaitSilenced();
+
+        assertThat(client.sharedLease(DAY).id()).isEqualTo(user.id());
+    }
+
+    @Test
+    void the_grace_of_a_lock_ends_with_its_loss() {
+        user.addPlace(place);
+        assertThat(user.hold(place)).isTrue();
+        CompletableFuture<Void> holdsEnded = user.beginExit(new ArrayList<>()).orElseThrow();
+
+        var _ = user.lose();
+
+        assertThat(holdsEnded).isDone();
+    }
+
+    @Test
     void a_place_that_was_removed_is_not_held() {
         user.addPlace(place);
         user.removePlace(place);
@@ -82,6 +112,16 @@ class LeaseUserTest {
         assertThat(isNotified).isFalse();
     }
 
+    /** After the grace, the exit takes the lease from all that were its users when it began. */
+    @Test
+    void a_closed_user_forgets_its_listeners() {
+        user.onLost(() -> {});
+
+        user.closeAsync().join();
+
+        assertThat(user.lose()).isEmpty();
+    }
+
     /** The cluster does not count the time of an outage, so the next holder would wait for a whole TTL. */
     @Test
     void the_last_user_of_a_lost_lease_revokes_it() {
@@ -91,5 +131,28 @@ class LeaseUserTest {
 
         await().atMost(WAIT)
                 .until(() -> !node.received(LEASES + "/" + user.id()).isEmpty());
+    }
+
+    @Test
+    void the_last_user_of_a_lost_lease_does_not_wait_for_the_cluster() {
+        loseLease();
+        node.silentFor(LEASES);
+
+        assertThat(user.closeAsync()).isCompleted();
+    }
+
+    /** The program may end as soon as this call has returned. */
+    @Test
+    void the_last_user_waits_for_the_revocation_if_its_client_is_closed() throws InterruptedException {
+        ManualResponses revocations = new ManualResponses();
+        node.serving(LEASES + "/" + user.id(), revocations);
+        client.close();
+
+        CompletableFuture<?> closed = user.closeAsync();
+
+        revocations.awaitRequest();
+        assertThat(closed).isNotDone();
+        revocations.respond(new FakeNode.Response(200, "{\"deleted\":0}"));
+        assertThat(closed).succeedsWithin(WAIT);
     }
 }

@@ -82,6 +82,32 @@ class SlowExitTest {
         assertThat(deleted()).contains(LEASES + "/" + slow.id());
     }
 
+    /** Otherwise a place would release itself while its holder still works. */
+    @Test
+    void a_lease_without_a_lock_is_over_before_its_listeners_run() {
+        Lease lease = client.lease(DAY).opened().join();
+        lease.onLost(() -> {});
+        LeaseUser user = Handles.userOf(lease);
+
+        // No listener can be queued while this lock is held.
+        synchronized (user.callbacks()) {
+            Thread.ofPlatform().start(() -> {
+                var _ = exit(DAY, DAY);
+            });
+
+            await().atMost(WAIT).until(user::isOver);
+        }
+    }
+
+    @Test
+    void a_lease_that_the_exit_has_revoked_is_not_renewed_any_more() {
+        client.lease(DAY).opened().join();
+
+        assertThat(exit(DAY, DAY)).succeedsWithin(WAIT);
+
+        assertThat(Handles.renewerOf(client).left(Handles.leasesOf(client))).isEmpty();
+    }
+
     @Test
     void a_lease_is_renewed_while_its_listener_runs() {
         Lease lease = client.lease(DAY).opened().join();
