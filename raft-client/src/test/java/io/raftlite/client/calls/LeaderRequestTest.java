@@ -7,10 +7,13 @@ import io.raftlite.client.Handles;
 import io.raftlite.client.batch.Attempt;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.protocol.ApiRoute;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,12 +91,122 @@ class LeaderRequestTest {
         assertThat(node.received(KEYS)).hasSize(2);
     }
 
+    /** The backoff grows with that count. */
+    @Test
+    void a_request_counts_its_pauses() throws InterruptedException {
+        LeaderRequest request = request(leader, DAY);
+        var _ = request.begin();
+        node.awaitSilenced();
+
+        request.take(null, ReflectionSupport.newInstance(Attempt.Backlog.class));
+
+        assertThat(request).extracting("pauses").isEqualTo(1);
+    }
+
+    /** The release of a lock is such a command. */
+    @Test
+    void a_last_command_is_sent_although_its_client_is_closed() {
+        node.on("/submit", FakeNode.ok("OK", 7, 2));
+        handles.close();
+        ClientRequest last = ClientRequest.command("DEL a").keyed();
+
+        assertThat(new LeaderRequest(leader, leader.order(), last, Deadline.in(DAY), DAY, _ -> {}).beginAfterClose())
+                .succeedsWithin(WAIT);
+    }
+
+    @Test
+    void a_canceled_request_makes_no_further_attempt() {
+        LeaderRequest request = request(leader, DAY);
+        request.begin().cancel(false);
+        Object call = assertThat(request).extracting("lastCall").actual();
+
+        var _ = request.begin();
+
+        assertThat(request).extracting("lastCall").isSameAs(call);
+    }
+
+    @Test
+    void a_canceled_request_cancels_the_call_of_its_last_attempt() {
+        LeaderRequest request = request(leader, DAY);
+        CompletableFuture<NodeResponse> result = request.begin();
+        CompletableFuture<Void> call = new CompletableFuture<>();
+        request.onCall(call);
+        assertThat(call).isNotDone();
+
+        result.cancel(false);
+
+        assertThat(call).isCancelled();
+    }
+
+    @Test
+    void a_call_that_begins_while_its_request_is_canceled_is_canceled_too() {
+        LeaderRequest request = request(leader, DAY);
+        request.begin().cancel(false);
+        CompletableFuture<Void> call = new CompletableFuture<>();
+
+        request.onCall(call);
+
+        assertThat(call).isCancelled();
+    }
+
     @Test
     void a_request_fails_if_no_node_has_its_group() {
-        String problem = FakeNode.problem(503, "no-leader", "not-applied", true).body();
-        node.on(KEYS, new FakeNode.Response(503, problem.replace("{", "{\"presence\":\"absent\",")));
+        node.on(KEYS, withoutGroup("absent"));
 
         assertFails(request(leader, DAY).begin(), "the cluster has no group");
+    }
+
+    @Test
+    void a_request_does_not_wait_for_a_dead_node_if_the_catalog_lacks_its_group() {
+        node.on(KEYS, withoutGroup("unlisted"), withoutGroup("starting"));
+        try (Handles two = new Handles(DAY, node.url(), FakeNode.dead())) {
+            assertFails(request(two.open(), DAY).begin(), "the cluster has no group");
+        }
+    }
+
+    @Test
+    void a_request_is_repeated_while_a_dead_node_may_have_its_group() {
+        node.on(KEYS, withoutGroup("absent"), new FakeNode.Response(200, "{\"items\":[]}"));
+        try (Handles two = new Handles(DAY, node.url(), FakeNode.dead())) {
+            assertThat(two.open().send(ClientRequest.get(ApiRoute.KEYS))).succeedsWithin(WAIT);
+        }
+    }
+
+    private static FakeNode.Response withoutGroup(String presence) {
+        String problem = FakeNode.problem(503, "no-group", "not-applied", true).body();
+        return new FakeNode.Response(503, problem.replace("{", "{\"presence\":\"" + presence + "\","));
+    }
+
+    @Test
+    void a_request_that_reaches_no_member_learns_the_nodes_of_other_groups() {
+        try (Handles dead = new Handles(DAY, FakeNode.dead())) {
+            Endpoints endpoints = dead.group().order().endpoints();
+            endpoints.remember(List.of(node.url()));
+
+            assertFails(request(dead.open(), Duration.ZERO).begin(), "no node could respond");
+
+            assertThat(endpoints.all()).contains(node.url());
+        }
+    }
+
+    /** It may have left the group, and wait for a leader longer than an attempt lasts. */
+    @Test
+    void the_last_node_of_a_group_is_asked_for_the_members_if_it_does_not_respond() {
+        URI member = URI.create(node.url() + "/groups/g");
+        node.on(member.getPath() + KEYS, FakeNode.broken());
+        try (Handles group = new Handles(DAY, member)) {
+            assertThat(askedForMembers(group.open())).succeedsWithin(WAIT).isEqualTo(member);
+        }
+    }
+
+    @Test
+    void the_session_of_a_request_learns_its_cluster_from_the_response_to_a_batch() {
+        KnownIncarnation ofSession = new KnownIncarnation();
+        ClientRequest bound = ClientRequest.get(ApiRoute.KEYS).of(ofSession);
+
+        new LeaderRequest(leader, leader.order(), bound, Deadline.in(DAY), DAY, _ -> {}).onIncarnation("a b");
+
+        assertThat(ofSession.disks()).isEqualTo("a b");
     }
 
     /** Otherwise a transaction would not name the cluster of the versions that the program has read in a batch. */
@@ -108,17 +221,15 @@ class LeaderRequestTest {
     @Test
     void a_node_that_does_not_lead_and_names_no_leader_is_asked_for_the_members() {
         node.on(KEYS, FakeNode.problem(503, "not-leader", "not-applied", true));
+
+        assertThat(askedForMembers(leader)).succeedsWithin(WAIT).isEqualTo(node.url());
+    }
+
+    /** Sends a request, and returns the first node that it asks for the members. */
+    private static CompletableFuture<URI> askedForMembers(LeaderCaller leader) {
         CompletableFuture<URI> asked = new CompletableFuture<>();
-
-        var _ = new LeaderRequest(
-                        leader,
-                        leader.order(),
-                        ClientRequest.get(ApiRoute.KEYS),
-                        Deadline.in(DAY),
-                        DAY,
-                        asked::complete)
-                .begin();
-
-        assertThat(asked).succeedsWithin(WAIT).isEqualTo(node.url());
+        ClientRequest read = ClientRequest.get(ApiRoute.KEYS);
+        var _ = new LeaderRequest(leader, leader.order(), read, Deadline.in(DAY), DAY, asked::complete).begin();
+        return asked;
     }
 }
