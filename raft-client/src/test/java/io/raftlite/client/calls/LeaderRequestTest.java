@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.Handles;
+import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.batch.Attempt;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
@@ -161,6 +162,19 @@ class LeaderRequestTest {
         node.on(KEYS, withoutGroup("unlisted"), withoutGroup("starting"));
         try (Handles two = new Handles(DAY, node.url(), FakeNode.dead())) {
             assertFails(request(two.open(), DAY).begin(), "the cluster has no group");
+        }
+    }
+
+    /** The group may have been created after the first node had responded. */
+    @Test
+    void a_write_whose_response_is_lost_has_an_unknown_outcome_although_a_node_has_not_found_its_group() {
+        node.on("/submit", withoutGroup("unlisted"));
+        try (FakeNode other = new FakeNode().on("/submit", FakeNode.broken());
+                Handles two = new Handles(DAY, node.url(), other.url())) {
+            assertThat(two.open().send(ClientRequest.command("SET a=1")))
+                    .failsWithin(WAIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(OutcomeUnknown.class);
         }
     }
 
