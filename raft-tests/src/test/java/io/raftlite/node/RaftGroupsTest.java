@@ -301,7 +301,7 @@ class RaftGroupsTest {
         for (String path : List.of("/groups/accounts/api/v1/status", "/groups", "/metrics")) {
             HttpResponse<String> refusal = get(token, path);
             assertThat(refusal.statusCode()).as(path).isEqualTo(403);
-            assertThat(refusal.body()).contains("'ci' has rights only in other groups");
+            assertThat(refusal.body()).contains("'ci' has rights only in other groups", "\"groups\":[\"orders\"]");
         }
     }
 
