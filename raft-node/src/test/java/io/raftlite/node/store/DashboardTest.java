@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -89,7 +90,7 @@ class DashboardTest {
         assertThat(response.headers().firstValue("Content-Type")).hasValue("text/html; charset=utf-8");
         assertThat(response.headers().firstValue("Content-Security-Policy"))
                 .hasValue("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
-                        + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
+                        + " connect-src 'self' *:*/livez; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
         assertThat(response.headers().firstValue("X-Content-Type-Options")).hasValue("nosniff");
         assertThat(response.headers().firstValue("Referrer-Policy")).hasValue("no-referrer");
         assertThat(get(node, "/ui/index.html", "Accept", "*/*").body()).isEqualTo(response.body());
@@ -108,7 +109,29 @@ class DashboardTest {
                     .hasValue("/groups/orders/");
             assertThat(get(orders, "/", "Accept", BROWSER).body()).startsWithIgnoringCase("<!doctype html>");
             assertThat(get(orders, "", "Accept", "*/*").statusCode()).isEqualTo(401);
+            // The path leads to a group that does not run here.
+            assertThat(get(orders, "-old/ui/keys.html", "Accept", BROWSER).body())
+                    .contains("<title>Keys");
+            assertThat(get(orders, "-old/", "Accept", BROWSER).body()).contains("<title>Raft Lite");
+            assertThat(get(orders, "-old/api/v1/kv", "Accept", BROWSER).statusCode())
+                    .isEqualTo(401);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HEAD, /livez, cross-origin",
+        "GET, /livez, same-origin",
+        "HEAD, /readyz, same-origin",
+        "HEAD, /api/v1/kv/livez, same-origin"
+    })
+    void a_page_of_another_node_learns_only_that_this_one_responds(String method, String path, String readers)
+            throws Exception {
+        HttpResponse<String> response = send(store.node(), method, path, "Sec-Fetch-Site", "cross-site");
+
+        assertThat(response.headers().firstValue("Cross-Origin-Resource-Policy"))
+                .hasValue(readers);
+        assertThat(response.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
     }
 
     @Test
