@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -90,8 +89,7 @@ final class DemoCommand {
             if (!demo.awaitLeaderAndPrintInstructions(out)) {
                 return CommandLine.ExitCode.SOFTWARE;
             }
-            // Block until the process ends.
-            new CountDownLatch(1).await();
+            demo.followMembers();
         } catch (BindException inUse) {
             throw portInUseError(options, inUse);
         } catch (IOException failure) {

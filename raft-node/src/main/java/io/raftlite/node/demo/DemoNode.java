@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of the demo: its relay, and its process if it runs. */
 final class DemoNode {
-    static final String RUNNING = "running";
     /** JVM options for a quick start; three nodes together get about the heap of one process. */
     private static final List<String> JAVA = List.of(
             "-XX:TieredStopAtLevel=1",
@@ -63,7 +62,9 @@ final class DemoNode {
                 .toList());
         process = started;
         relay.serve(internalPort);
-        var _ = started.onExit().thenRun(() -> ended(started));
+        // The common pool may have one thread. It must not wait for this monitor, whose holder may wait for another
+        // exit.
+        var _ = started.onExit().thenRunAsync(() -> ended(started), Thread::startVirtualThread);
     }
 
     /** Starts a node with the Java and the classes of this program. It stops at the end of its input: see {@link ParentProcessMonitor}. */
@@ -136,8 +137,13 @@ final class DemoNode {
         return process != null && process.isAlive();
     }
 
+    /** Returns whether it runs, and is not paused. */
+    synchronized boolean responds() {
+        return isRunning() && pause == null;
+    }
+
     /** Returns {@code running}, {@code killed} or {@code paused}. */
     synchronized String state() {
-        return !isRunning() ? "killed" : pause != null ? "paused" : RUNNING;
+        return !isRunning() ? "killed" : pause != null ? "paused" : "running";
     }
 }

@@ -4,6 +4,7 @@
  * <pre>
  *   {@link RunningDemo}     starts the {@link DemoCluster} and its {@link ControlServer}
  *   {@link DemoClient}      sends a {@link DemoAction} to that server, from another terminal
+ *   {@link DemoMembers}     follows which nodes are members
  *   {@link DemoNode}        a process behind a {@link Relay}, which applies the faults of the {@link DemoNetwork}
  * </pre>
  *
