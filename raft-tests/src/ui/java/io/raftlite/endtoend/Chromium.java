@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.AriaRole;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,12 +46,13 @@ final class Chromium implements BeforeEachCallback, AfterEachCallback, AfterAllC
         PlaywrightAssertions.setDefaultAssertionTimeout((double) RunningProcess.LIMIT.toMillis());
         playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-        // As root, Chromium runs only without its sandbox. It opens no page but ours.
+        // As root, Chromium runs only without its sandbox. It opens no page but ours. It refuses one of the free ports
+        // that a test may get.
         browser = playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
                         .setExecutablePath(executable)
-                        .setArgs(List.of("--no-sandbox")));
+                        .setArgs(List.of("--no-sandbox", "--explicitly-allowed-ports=10080")));
     }
 
     private static Path find() {
@@ -97,6 +100,11 @@ final class Chromium implements BeforeEachCallback, AfterEachCallback, AfterAllC
         Page page = newPage(options);
         page.navigate(url);
         return page;
+    }
+
+    static Locator button(Page page, String name) {
+        return page.getByRole(
+                AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
     }
 
     /** Leaves a screenshot in {@code raft-tests/target/ui}; the manual shows some of them. */

@@ -4,22 +4,19 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static io.raftlite.endtoend.Chromium.phone;
 import static io.raftlite.endtoend.Chromium.picture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.route.AccessRights;
 import io.raftlite.node.route.TokenRole;
 import io.raftlite.ports.FreePorts;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens the page of a cluster with groups, and the page of a group, in a headless Chromium. */
-@Tag("browser")
+@Tag("ui")
 @ExtendWith(SkipReason.class)
 class ClusterPageBrowserTest {
     @RegisterExtension
@@ -53,19 +50,9 @@ class ClusterPageBrowserTest {
     Path directory;
 
     private final String token = TokenLine.newToken();
-    private final HttpClient http = HttpClient.newHttpClient();
 
     private void create(String node, String group, String on) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node + "/api/v1/groups/" + group))
-                .header("Authorization", "Bearer " + token)
-                .PUT(HttpRequest.BodyPublishers.ofString("{\"on\":[" + on.replaceAll("\\w", "\"$0\"") + "]}"))
-                .build();
-        await(group)
-                .atMost(RunningProcess.LIMIT)
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(http.send(request, HttpResponse.BodyHandlers.ofString())
-                                .body())
-                        .contains("\"done\":true"));
+        new GroupsApi(node, token).create(group, on);
     }
 
     private void signIn(Page page) {
@@ -136,6 +123,48 @@ class ClusterPageBrowserTest {
             Page page = CHROMIUM.open(cluster.url("C"), window());
 
             assertThat(visible(page, "a[href='groups/orders/']")).hasText("orders");
+        }
+    }
+
+    @Test
+    void bookmarks_lead_to_the_pages_of_a_group_that_runs_elsewhere() throws Exception {
+        try (RealCluster cluster = new RealCluster(directory, 2, "--groups")) {
+            cluster.useIds();
+            cluster.startAll();
+            GroupsApi api = new GroupsApi(cluster.url("A"), token);
+            api.create("orders", "B");
+            api.put("orders", "motd", "hello");
+
+            Page page = CHROMIUM.open(cluster.url("A") + "/groups/orders/ui/keys.html#key=motd", window());
+
+            assertThat(page.locator("#value")).hasText("hello");
+            page.locator("#pages").getByText("Cluster").click();
+            assertThat(page.locator("#gone-title")).hasText("This node does not run the group orders.");
+            page.locator("#others a").click();
+            assertThat(page).hasURL(cluster.url("B") + "/groups/orders/");
+            assertThat(visible(page, "h1")).hasText("Healthy, tolerates no failure");
+        }
+    }
+
+    @Test
+    void one_late_status_is_no_lost_quorum() throws Exception {
+        try (RealCluster cluster = new RealCluster(directory, 1, "--groups")) {
+            cluster.startAll();
+            create(cluster.url("A"), "orders", "A");
+            Page page = CHROMIUM.open(cluster.url("A"), window());
+            assertThat(visible(page, "h1")).hasText("Healthy, tolerates no failure");
+            List<String> headings = new ArrayList<>();
+
+            // Only the first response is late. Each later request notes what the page has made of it.
+            page.route("**/overview", route -> {
+                headings.add(page.locator("h1").textContent());
+                String body = route.fetch().text();
+                route.fulfill(new Route.FulfillOptions()
+                        .setBody(headings.size() > 1 ? body : body.replace("\"tolerates\":0", "\"tolerates\":-1")));
+            });
+
+            page.waitForCondition(() -> headings.size() >= 3);
+            assertThat(headings).containsOnly("Healthy, tolerates no failure");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftlite.endtoend;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.raftlite.endtoend.Chromium.button;
 import static io.raftlite.endtoend.Chromium.desktop;
 import static io.raftlite.endtoend.Chromium.phone;
 import static io.raftlite.endtoend.Chromium.picture;
@@ -15,21 +16,13 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
-import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
-import io.raftlite.node.access.TokenLine;
-import io.raftlite.node.route.AccessRights;
-import io.raftlite.node.route.TokenRole;
-import io.raftlite.ports.FreePorts;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,15 +66,6 @@ class DashboardBrowserTest {
 
     private static Locator verdict(Page page) {
         return page.getByRole(AriaRole.HEADING, new Page.GetByRoleOptions().setLevel(1));
-    }
-
-    static Locator button(Page page, String name) {
-        return page.getByRole(
-                AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
-    }
-
-    private static Locator nodeOf(Page page, String name) {
-        return page.locator("#ring .node[data-key='" + name + "']");
     }
 
     private static void submit(Page page, String command) {
@@ -195,54 +179,6 @@ class DashboardBrowserTest {
     }
 
     @Test
-    void the_demo_kills_a_chosen_node_and_cuts_and_heals_the_network() throws Exception {
-        int port = FreePorts.findRow(4);
-        List<String> demo = List.of(Jars.java(), "-jar", Jars.nodeJar().toString(), "demo");
-        try (RunningProcess process = RunningProcess.start(
-                directory,
-                Stream.concat(demo.stream(), Stream.of("--port", String.valueOf(port)))
-                        .toList())) {
-            process.awaitLine("what to try", line -> line.contains("--log-level info"));
-            Page page = CHROMIUM.open("http://localhost:" + (port + 3), Chromium.laptop());
-            assertThat(verdict(page)).hasText(HEALTHY);
-            assertThat(page.locator("#demo")).hasCSS("display", "grid");
-            picture(page, "demo.png");
-            for (String part : List.of("#ring", "#demo")) {
-                BoundingBox box = page.locator(part).boundingBox();
-                assertThat(box.y + box.height)
-                        .as(part)
-                        .isLessThan(page.locator("#timeline").boundingBox().y);
-            }
-            page.setViewportSize(390, 844);
-            picture(page, "demo-phone.png");
-            assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
-            page.setViewportSize(1366, 768);
-            picture(page, "demo-full-screen.png");
-            assertThat(verdict(page)).hasText(HEALTHY);
-            String old = page.locator("#leader").textContent();
-
-            nodeOf(page, old).press("Enter");
-            button(page, "Kill").click();
-            assertThat(page.locator("#leader")).not().hasText(Pattern.compile(old + "|none"));
-            assertThat(nodeOf(page, old)).hasAttribute("aria-label", old + ": killed");
-            page.locator("#event-rows tr")
-                    .filter(new Locator.FilterOptions().setHasText(Pattern.compile(old + "\\s*became leader")))
-                    .first()
-                    .getByRole(AriaRole.BUTTON)
-                    .click();
-            assertThat(nodeOf(page, old)).hasAttribute("aria-label", Pattern.compile(old + ": leader, term \\d+"));
-            button(page, "Live").click();
-            button(page, "Start").click();
-            assertThat(verdict(page)).hasText(HEALTHY);
-            button(page, "Partition").click();
-            assertThat(verdict(page)).hasText(DEGRADED);
-            button(page, "Heal the network").click();
-
-            assertThat(verdict(page)).hasText(HEALTHY);
-        }
-    }
-
-    @Test
     void text_of_users_stays_text() throws Exception {
         cluster.startAll();
         Page page = openFollower(cluster.awaitLeader(), desktop());
@@ -337,27 +273,38 @@ class DashboardBrowserTest {
     }
 
     @Test
-    void a_node_with_tokens_is_asked_with_the_one_that_is_typed_in() throws Exception {
-        Path tokens = directory.resolve("tokens");
-        String token = TokenLine.newToken();
-        AccessRights rights = new AccessRights("reader", TokenRole.READ, "");
-        Files.writeString(tokens, TokenLine.of(rights, token, Optional.empty()).text());
-        cluster = new RealCluster(directory, 1, "--tokens", tokens.toString());
-        cluster.startAll().awaitLine("a leader", line -> line.contains("became leader"));
-        cluster.process("A").awaitLine("its port", line -> line.contains("listening on"));
+    void the_page_of_a_failed_zone_moves_only_to_a_node_that_responds() throws Exception {
+        cluster = new RealCluster(directory, 4, "--election-timeout", "2s");
+        cluster.startSettled();
         Page page = CHROMIUM.open(cluster.url("A"), desktop());
+        assertThat(verdict(page)).hasText(HEALTHY);
 
-        Locator field = page.getByRole(AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName("Token"));
-        assertThat(field).isVisible();
-        page.keyboard().press("Escape");
-        page.keyboard().press("Escape");
-        field.fill("wrong");
-        page.keyboard().press("Enter");
-        assertThat(page.locator("#token-reason")).containsText("does not know this token");
-        field.fill(token);
-        page.keyboard().press("Enter");
+        cluster.pause("A");
+        cluster.pause("C");
+        cluster.process("B").kill();
+        cluster.process("A").kill();
 
-        assertThat(verdict(page)).hasText("Healthy, tolerates no failure");
-        assertThat(page.locator(".advice")).containsText("the only node is up to date");
+        page.waitForURL(address -> !address.startsWith(cluster.url("A")));
+        assertThat(page).hasURL(cluster.url("D") + "/");
+    }
+
+    @Test
+    void removing_a_live_member_while_another_is_down_is_called_a_loss_of_the_majority() throws Exception {
+        cluster.startAll();
+        String leader = cluster.awaitLeader();
+        Page page = CHROMIUM.open(cluster.url(leader), desktop());
+        String down = cluster.otherThan(leader);
+        button(page, "Remove " + leader).click();
+        Locator effect = page.locator("#change-effect");
+        assertThat(effect).containsText("tolerates no failure");
+
+        cluster.process(down).kill();
+
+        assertThat(effect).containsText(down + " does not answer, so it would lose its majority");
+        button(page, "Cancel").click();
+        button(page, "Remove " + down).click();
+        assertThat(effect).containsText("needs 2 of them, so it tolerates no failure");
+        assertThat(page.locator("#change-command"))
+                .hasText(Pattern.compile("^raft-client -e " + cluster.url(leader) + " members remove "));
     }
 }

@@ -1,9 +1,9 @@
 package io.raftlite.endtoend;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.raftlite.endtoend.Chromium.button;
 import static io.raftlite.endtoend.Chromium.desktop;
 import static io.raftlite.endtoend.Chromium.picture;
-import static io.raftlite.endtoend.DashboardBrowserTest.button;
 import static io.raftlite.endtoend.DashboardBrowserTest.seriousFindings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +13,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.route.AccessRights;
@@ -327,24 +328,111 @@ class KeysPageBrowserTest {
     }
 
     @Test
-    void an_edit_shows_a_conflict_and_overwrites_only_on_request() throws Exception {
+    @Tag("smoke")
+    void a_double_click_overwrites_nothing_and_the_other_value_is_shown_whole() throws Exception {
+        start();
+        put("motd?ttl=1h", "old");
+        page = CHROMIUM.open(store + "/ui/keys.html#key=motd", Chromium.laptop());
+        edit("mine");
+        page.locator("#forever").click();
+        String theirs = "theirs ".repeat(2_000) + "end";
+        put("motd?ttl=1h", theirs);
+        Locator result = page.locator("#editor-result");
+
+        page.locator("#save").click();
+        assertThat(result).containsText("Conflict");
+        page.locator("#save").dblclick();
+
+        assertThat(result).containsText("Tick the box");
+        assertThat(page.locator("#theirs")).hasText(theirs);
+        assertThat(item("motd").get("value").getAsString()).isEqualTo(theirs);
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
+        picture(page, "keys-conflict.png");
+        assertThat(seriousFindings(page)).isEmpty();
+        page.locator("#overwrite").click();
+        page.locator("#save").click();
+        assertThat(page.locator("#value")).hasText("mine");
+        assertThat(item("motd").has("ttlMillis")).isFalse();
+    }
+
+    @Test
+    void the_agreement_to_overwrite_holds_for_one_version_and_keeps_its_ttl() throws Exception {
         start();
         put("motd", "old");
         open("/ui/keys.html#key=motd");
         edit("mine");
-        put("motd?ttl=1h", "theirs");
+        put("motd", "first");
+        button(page, "Save").click();
+        page.locator("#overwrite").click();
+        put("motd?ttl=1h", "second");
 
-        press("Save");
+        button(page, "Save").click();
 
-        assertThat(page.locator("#editor-result")).containsText("Conflict");
-        assertThat(page.locator("#theirs")).hasText("theirs");
-        assertThat(item("motd").get("value").getAsString()).isEqualTo("theirs");
-        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
-        picture(page, "keys-conflict.png");
-        assertThat(seriousFindings(page)).isEmpty();
+        assertThat(page.locator("#theirs")).hasText("second");
+        assertThat(page.locator("#overwrite")).not().isChecked();
+        page.locator("#overwrite").click();
         save();
-        assertThat(page.locator("#value")).hasText("mine");
         assertThat(item("motd").has("ttlMillis")).isTrue();
+    }
+
+    @Test
+    void a_key_of_a_group_that_was_created_again_is_another_key_whatever_its_version() throws Exception {
+        start("--groups");
+        GroupsApi api = new GroupsApi(store, admin);
+        api.create("orders", "A");
+        long version = api.put("orders", "motd", "old");
+        open("/groups/orders/ui/keys.html#key=motd");
+        edit("mine");
+        // A tab in the background does not poll.
+        page.evaluate("Object.defineProperty(document, 'hidden', {value: true, configurable: true})");
+        api.delete("orders");
+        api.create("orders", "A");
+        assertThat(api.put("orders", "motd", "new")).isEqualTo(version);
+
+        page.evaluate("delete document.hidden; document.dispatchEvent(new Event('visibilitychange'))");
+        button(page, "Save").click();
+
+        assertThat(page.locator("#editor-result")).containsText("The group was replaced");
+        assertThat(page.locator("#theirs")).hasText("new");
+        assertThat(page.locator("#value")).hasText("new");
+    }
+
+    @Test
+    void a_folder_that_has_grown_is_deleted_only_after_another_question() throws Exception {
+        start();
+        put("shop/a", "1");
+        open("/ui/keys.html#folder=shop/");
+        button(page, "Delete folder").click();
+        assertThat(page.locator("#removal-effect")).containsText("now 1 key,");
+        put("shop/b", "2");
+
+        page.locator("#removal-yes").click();
+
+        assertThat(page.locator("#removal-result")).containsText("Nothing was deleted");
+        assertThat(page.locator("#removal-effect")).containsText("now 2 keys");
+        // The second click of a double click, after the first has had its answer.
+        page.locator("#removal-yes").dispatchEvent("click", Map.of("detail", 2));
+        assertThat(page.locator("#removal-result")).containsText("Nothing was deleted");
+        assertThat(item("shop/b").get("value").getAsString()).isEqualTo("2");
+        page.locator("#removal-yes").click();
+        assertThat(page.locator("#done")).hasText("Deleted 2 keys in shop/.");
+    }
+
+    @Test
+    void a_save_whose_response_a_proxy_has_lost_is_called_unknown() throws Exception {
+        start();
+        put("motd", "old");
+        open("/ui/keys.html#key=motd");
+        edit("mine");
+        List<Route> held = new ArrayList<>();
+        page.route("**/txn*", held::add);
+
+        button(page, "Save").click();
+
+        assertThat(page.locator("#editor-result")).containsText("Saving");
+        page.waitForCondition(() -> !held.isEmpty());
+        held.getFirst().fulfill(new Route.FulfillOptions().setStatus(504).setBody("<h1>Gateway Timeout</h1>"));
+        assertThat(page.locator("#editor-result")).containsText("The outcome is unknown");
     }
 
     @Test
@@ -500,8 +588,7 @@ class KeysPageBrowserTest {
 
         assertThat(page.locator("#value")).hasText("2");
         assertThat(page.locator("#group")).hasText("orders");
-        assertThat(page.locator("main button:visible"))
-                .hasText(new String[] {"Use another token", "Export", "Download", "Copy"});
+        assertThat(page.locator("main button:visible")).hasText(new String[] {"Export", "Download", "Copy"});
         press("Use another token");
         signIn(writer);
         assertThat(names()).hasText(new String[] {"app/"});

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens the HTML page of a run in a headless Chromium. */
-@Tag("browser")
+@Tag("ui")
 @ExtendWith(SkipReason.class)
 class RunPageBrowserTest {
     @RegisterExtension

@@ -2,14 +2,20 @@
 
 const VOTING = ["voter", "leaving"];
 
+/* A member reports every second. One that was removed reports no more, and its last state must not count for ever. */
+const MAX_SILENCE = 10_000;
+
 const isUp = node => node.reachable !== false && node.role !== "stopped";
 
 /* Whether a node runs, but does not respond to the leader: the network between them is cut, or the node hangs. */
 const isCutOff = node => isUp(node) && node.peer?.reachable === false;
 
+export const isAnswering = node => isUp(node) && !isCutOff(node);
+
 /* Builds the view of the cluster from node states, each with the time at which it was received. */
 export function clusterOf(heard) {
-  const states = heard.map(({time, state}) => ({...state, heardAt: time}));
+  const newest = Math.max(...heard.map(({time}) => time));
+  const states = heard.map(({time, state}) => ({...state, heardAt: time, ...newest - time > MAX_SILENCE && {reachable: false}}));
   const latest = states.filter(isUp).sort((one, other) => (other.term ?? 0) - (one.term ?? 0));
   const leader = latest.find(state => state.role === "leader");
   const members = (leader?.members ? leader : latest.find(state => state.members) ?? states[0])?.members
@@ -28,7 +34,7 @@ export function clusterOf(heard) {
     voters,
     leader: nodes.find(node => leader && node.id === leader.id),
     term: latest[0]?.term,
-    answering: voters.filter(node => isUp(node) && !isCutOff(node)).length
+    answering: voters.filter(isAnswering).length
   };
 }
 
@@ -36,3 +42,15 @@ export const majorityOf = voters => Math.floor(voters / 2) + 1;
 
 /* The role to display for a node, which also covers nodes that are down. */
 export const roleOf = node => isUp(node) ? node.role ?? "follower" : "unreachable";
+
+/* The term of an entry in a node's log: `terms` has the first index of each run of entries with one term. */
+export const termAt = ({terms = []}, index) => terms.findLast(([first]) => first <= index)?.[1];
+
+/* The first index at which a node has another entry than the leader; undefined if there is none. */
+export function conflictOf(node, leader) {
+  const last = Math.min(node.lastIndex, leader?.lastIndex);
+  // Logs that differ at one index differ at all later ones, so only the starts of runs need a look.
+  const starts = [node.commitIndex + 1, ...[node, leader].flatMap(one => one?.terms?.map(([first]) => first) ?? [])];
+  return starts.sort((one, other) => one - other)
+    .find(index => index > node.commitIndex && index <= last && termAt(node, index) < termAt(leader, index));
+}

@@ -1,7 +1,8 @@
 /* The controls of "raft-node demo": they kill and pause nodes, and cut the network between them. */
 
 import {call, post} from "./api.js";
-import {copy, html, set, write} from "./dom.js";
+import {demoCommand, usePrograms} from "./commands.js";
+import {copy, html, set, sync, write} from "./dom.js";
 import {startTour} from "./tour.js";
 
 const REFRESH = 2000;
@@ -15,8 +16,8 @@ const FOR_NODE = {
 const FOR_LINK = [["Cut", "cut"], ["Delay 200 ms", "delay", 200, "millis"], ["Lose 20 %", "drop", 20, "percent"]];
 const FOR_ALL = [["Slow motion", "slow-motion", 10, "factor"], ["Heal the network", "heal"]];
 
-/* Sends actions such as kill or pause to the demo, and shows its state afterwards. */
-class DemoActions {
+/* Sends actions such as kill or pause to the demo, and shows its state afterwards. Event: "pressed", if the user acts. */
+class DemoActions extends EventTarget {
   #history;
   #chosen = [];
   #state = {nodes: [], links: []};
@@ -29,6 +30,7 @@ class DemoActions {
   #terminal = html("p", {class: "command", hidden: true}, this.#command, this.#copy);
 
   constructor(container, ring, history) {
+    super();
     this.#history = history;
     container.append(html("div", {class: "hands"},
       html("h2", {}, "Break it"),
@@ -47,20 +49,24 @@ class DemoActions {
   }
 
   async refresh() {
-    this.#show(await call("/demo/state").catch(() => this.#state));
+    await call("/demo/state").then(state => this.#take(state), () => {});
   }
 
   /* Executes one action of the demo; throws its error if that fails. */
   async act(action, nodes = [], value = {}) {
     const target = nodes.length === 2 ? {from: nodes[0], to: nodes[1]} : nodes.length === 1 ? {node: nodes[0]} : {};
-    this.#show(await post(`/demo/${action}`, {...target, ...value}));
+    this.#take(await post(`/demo/${action}`, {...target, ...value}));
+  }
+
+  #take(state) {
+    usePrograms(state.commands);
+    this.#show(state);
   }
 
   async #press([label, action, number, name], nodes) {
-    const words = ["raft-node demo", action, number, ...nodes].filter(word => word !== undefined);
-    const port = Number(location.port) - 3;
+    this.dispatchEvent(new Event("pressed"));
     this.#terminal.hidden = false;
-    write(this.#command, words.join(" ") + (port === 5000 ? "" : ` --port ${port}`));
+    write(this.#command, demoCommand([action, number, ...nodes].filter(word => word !== undefined).join(" ")));
     try {
       await this.act(action, nodes, name ? {[name]: number} : {});
       write(this.#report, `Done: ${[label, nodes.join(" – ")].join(" ").trim()}.`);
@@ -89,7 +95,7 @@ class DemoActions {
     this.#history.addStage(state);
     const {nodes, links} = state;
     this.#offer([
-      ...nodes.map(({name}) => [name, `Node ${name}`]),
+      ...nodes.map(({name, member}) => [name, `Node ${name}${member ? "" : ", no member"}`]),
       ...links.map(({from, to}) => [`${from} ${to}`, `Link ${from} – ${to}`])
     ]);
     const node = nodes.find(one => one.name === this.#chosen[0]);
@@ -114,9 +120,7 @@ class DemoActions {
   }
 
   #offer(targets) {
-    if (this.#target.options.length !== targets.length) {
-      this.#target.replaceChildren(...targets.map(([value, text]) => html("option", {value}, text)));
-    }
+    sync(this.#target, targets, ([value]) => value, ([value]) => html("option", {value}), (option, [, text]) => write(option, text));
     if (this.#chosen.length === 0 && targets.length > 0) {
       this.#chosen = [targets[0][0]];
     }
@@ -129,5 +133,5 @@ export function start({container, ring, feed, history}) {
   set(container, "aria-label", "Demo");
   const tour = html("div", {class: "tour"});
   container.append(tour);
-  startTour(tour, new DemoActions(container, ring, history), feed);
+  startTour(tour, new DemoActions(container, ring, history), feed, history);
 }

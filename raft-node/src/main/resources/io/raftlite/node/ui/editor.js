@@ -1,14 +1,14 @@
 /* The dialog that creates or edits a key. It writes only over the version that the user has seen, and asks before it drops a draft. */
 
+import {explain, group} from "./api.js";
 import {byId, set, visible, write} from "./dom.js";
 import {briefName, fullName} from "./names.js";
-import {change, explain, isConflict, read} from "./store.js";
+import {change, isConflict, isReplaced, read} from "./store.js";
 import {contentOf, decode, display, encode, formatFor, lineEndOf} from "./values.js";
 import {span} from "./words.js";
 
 /* The node has a lower limit, and names it. This one keeps a wrong file from freezing the page. */
 const MAX_FILE_BYTES = 8 << 20;
-const PREVIEW = 4096;
 
 /* A value that is one long line is wrapped. Other values keep their lines, because their indentation has a meaning. */
 const ONE_LONG_LINE = /^.{120,}\n?$/;
@@ -17,7 +17,7 @@ const [dialog, name, text, ttl, save, question] = ["editor", "name", "text", "tt
 
 /*
  * The open edit, or null: `start` precedes the typed name, and `base` is the item that it replaces, or null. `original` and
- * `originalName` are the value and the name with which the editor opened.
+ * `originalName` are the value and the name with which the editor opened. `conflict` says what another one has changed.
  */
 let draft = null;
 
@@ -30,9 +30,7 @@ export function openEditor({item = null, folder = ""}, onSaved) {
   draft = {start, onSaved, original: item ?? {value: ""}, originalName: name.value};
   write(byId("editor-title"), item ? `Edit ${briefName(item.key)}` : "New key");
   write(byId("name-start"), start && `in ${briefName(start)}`);
-  write(save, "Save");
   byId("naming").hidden = item !== null;
-  byId("theirs").hidden = true;
   report("");
   showName();
   setSaving(false);
@@ -115,11 +113,17 @@ function show(typed, format, lineEnd) {
 
 const hasTtl = item => item?.ttlMillis !== undefined && !item.leased;
 
-function rebase(item) {
-  draft.base = item;
-  byId("forever-row").hidden = !hasTtl(item);
+/* Sets the item that a write replaces. After a conflict, the user must agree to that. */
+function rebase(item, conflict = "") {
+  Object.assign(draft, {base: item, conflict});
+  byId("theirs").hidden = !conflict || !item;
+  write(byId("theirs"), conflict && item ? display(item, Infinity).text : "");
+  write(byId("overwrite-text"), item ? `Overwrite this value, version ${item.version}, with mine.` : "Create the key again.");
+  byId("overwrite-row").hidden = !conflict;
+  byId("forever-row").hidden = !hasTtl(item) && !byId("forever").checked;
   byId("detach-row").hidden = !item?.leased;
-  byId("forever").checked = byId("detach").checked = ttl.disabled = false;
+  byId("overwrite").checked = byId("detach").checked = false;
+  ttl.disabled = byId("forever").checked;
   write(byId("ttl-note"), hasTtl(item)
     ? `Leave it empty to keep the time that is left, about ${span(item.ttlMillis)}.` : "Leave it empty for a key that stays.");
 }
@@ -142,7 +146,7 @@ async function ttlToWrite({base}) {
 function isConfirmed(id) {
   byId(`${id}-row`).hidden = false;
   if (!byId(id).checked) {
-    report("Nothing is saved yet. Tick the box to go on.");
+    report(`${draft.conflict || "Nothing is saved yet."} Tick the box to go on.`);
     byId(id).focus();
   }
   return byId(id).checked;
@@ -152,16 +156,17 @@ async function submit(edit) {
   const key = edit.start + name.value;
   const value = content();
   const step = {set: key, ...value, ttl: await ttlToWrite(edit)};
-  if (draft !== edit || (edit.base?.leased && !isConfirmed("detach"))) {
+  if (draft !== edit || (edit.conflict && !isConfirmed("overwrite")) || (edit.base?.leased && !isConfirmed("detach"))) {
     return;
   }
   try {
+    report("Saving …");
     await change(key, edit.base, step);
   } catch (failure) {
     if (!isConflict(failure)) {
       throw failure;
     }
-    showConflict(edit, await read(key));
+    showConflict(edit, await read(key), isReplaced(failure));
     return;
   }
   if (draft === edit) {
@@ -170,19 +175,14 @@ async function submit(edit) {
   edit.onSaved(key);
 }
 
-function showConflict(edit, theirs) {
+function showConflict(edit, theirs, isOtherStore) {
   if (draft !== edit) {
     return;
   }
-  const what = !theirs ? "The key was deleted meanwhile, or has expired. Saving creates it again, with only the TTL above."
-    : edit.base ? `The key was changed meanwhile. Version ${theirs.version} has this value:`
-      : `The key exists already. Version ${theirs.version} has this value:`;
-  report(`Conflict: nothing was saved. ${what}`);
-  byId("theirs").hidden = !theirs;
-  write(byId("theirs"), theirs ? display(theirs, PREVIEW).text : "");
-  write(save, theirs ? `Overwrite version ${theirs.version}` : "Create again");
-  rebase(theirs);
-  // A second press of Enter must not overwrite what the user has not read yet.
+  const what = isOtherStore ? `The ${group ? "group" : "cluster"} was replaced by a new one meanwhile${theirs ? "" : ", which lacks this key"}.`
+    : !theirs ? "The key was deleted meanwhile, or has expired." : edit.base ? "The key was changed meanwhile." : "The key exists already.";
+  rebase(theirs, `Conflict: nothing was saved. ${what}${theirs ? " Its value is below." : ""}`);
+  report(edit.conflict);
   (theirs ? byId("theirs") : text).focus();
 }
 
@@ -205,8 +205,6 @@ name.addEventListener("input", () => {
   showName();
   rebase(null);
   report("");
-  write(save, "Save");
-  byId("theirs").hidden = true;
 });
 
 byId("format").addEventListener("change", ({target}) => {

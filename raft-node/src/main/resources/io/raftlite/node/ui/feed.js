@@ -1,6 +1,7 @@
 /* Reads the node's event feed, and reconnects when it breaks. See GET /api/v1/events. */
 
-import {Problem, askForToken, request} from "./api.js";
+import {Problem, problemOf, replaceToken, request} from "./api.js";
+import {lacksToken, nextToken, tokens} from "./token.js";
 
 /* The read timeout. The node sends at least a comment every five seconds. */
 const READ_TIMEOUT = 12_000;
@@ -8,23 +9,18 @@ const PAUSE = 700;
 
 const pause = time => new Promise(resolve => setTimeout(resolve, time));
 
-/*
- * Events: "message" with what the node sent, "lost" and "open" for the connection, and for the demo "state", "event" and
- * "flow" with one part each.
- */
+/* Events: "message" with what the node sent, and "lost" and "open" for the connection. */
 export class Feed extends EventTarget {
-  isOpen = false;
-
   async run() {
     for (;;) {
       try {
         await this.#read();
-        this.#lose();
+        this.#emit("lost");
       } catch (failure) {
-        if (failure.status === 403) {
-          await askForToken(`${failure.message}. Use another token.`);
-        } else {
-          this.#lose(failure instanceof Problem ? failure.message : undefined);
+        if (failure.status === 401 || (failure.status === 403 && !await replaceToken(failure))) {
+          await nextToken();
+        } else if (failure.status !== 403) {
+          this.#emit("lost", failure instanceof Problem ? failure : undefined);
         }
       }
       await pause(PAUSE);
@@ -35,24 +31,19 @@ export class Feed extends EventTarget {
     this.dispatchEvent(new CustomEvent(type, {detail}));
   }
 
-  #lose(reason) {
-    this.isOpen = false;
-    this.#emit("lost", reason);
-  }
-
   /*
    * Reads the feed from its start, which has few events. Event ids belong to one node, and behind the demo's address
    * the next connection may reach another.
    */
   async #read() {
     const connection = new AbortController();
-    let timer = setTimeout(() => connection.abort(), READ_TIMEOUT);
+    let timer = setTimeout(() => lacksToken() || connection.abort(), READ_TIMEOUT);
     try {
       const response = await request("/api/v1/events", {signal: connection.signal});
       if (!response.ok) {
-        throw new Problem(response.status, await response.json().catch(() => ({})));
+        throw await problemOf(response);
       }
-      this.isOpen = true;
+      tokens.addEventListener("change", () => connection.abort(), {signal: connection.signal});
       this.#emit("open");
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       let rest = "";
@@ -75,11 +66,7 @@ export class Feed extends EventTarget {
       .map(line => line.slice(5))
       .join("\n");
     if (data) {
-      const message = JSON.parse(data);
-      this.#emit("message", message);
-      message.nodes?.forEach(state => this.#emit("state", state));
-      message.events?.forEach(event => this.#emit("event", event));
-      message.messages?.forEach(flow => this.#emit("flow", flow));
+      this.#emit("message", JSON.parse(data));
     }
   }
 }

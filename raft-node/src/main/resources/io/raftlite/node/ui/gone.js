@@ -1,15 +1,24 @@
-/* Reports that this node is unreachable, and redirects to the page of another one. */
+/* Reports that this node is unreachable or lacks the group, and redirects to the page of one that responds. */
 
+import {group} from "./api.js";
 import {roleOf} from "./cluster.js";
 import {byId, html, sync, write} from "./dom.js";
+import {firstResponding} from "./probe.js";
 
 /* A connection that is back within this time is not reported as lost. */
 const GRACE_PERIOD = 1000;
 const REDIRECT_DELAY = 3000;
+const PROBE_PAUSE = 1000;
 
 export class Gone {
   #since = 0;
   #stays = false;
+  #isDirect = false;
+  #follows = false;
+  #isProbing = false;
+  #isAlone = false;
+  /* The nodes that may run the group, if this one has said that it does not. */
+  #hosts = null;
   #hasDraft;
 
   /* Whether to stay on this page: the demo's page keeps working when nodes die. */
@@ -21,14 +30,18 @@ export class Gone {
     byId("stay").addEventListener("click", () => { this.#stays = true; });
   }
 
-  lose(reason) {
+  /* `problem` is what the node has responded, if anything. */
+  lose(problem) {
     this.#since ||= performance.now();
-    write(byId("gone-title"), reason ? `The node sends no news: ${reason}` : "This node does not answer");
+    const exists = problem?.presence === "possible";
+    this.#hosts = problem?.code !== "no-group" ? null : exists ? problem.nodes.map(url => ({url, name: new URL(url).host})) : [];
+    write(byId("gone-title"), this.#hosts ? `This node ${exists ? "does not run the" : "knows no"} group ${group}.`
+      : problem ? `The node sends no news: ${problem.message}` : "This node does not answer.");
   }
 
   open() {
     this.#since = 0;
-    this.#stays = false;
+    this.#stays = this.#isAlone = this.#follows = false;
     byId("gone").hidden = true;
   }
 
@@ -37,23 +50,34 @@ export class Gone {
   }
 
   /*
-   * Links to the other members, and redirects to the first one after a delay. The content security policy forbids probing
-   * them. So it redirects only if the browser has reached this node at the address that the members use for it; behind a
-   * forwarded port or a proxy, their addresses may lead nowhere.
+   * Links to the other members, and after a delay redirects to one that responds. It does so only if the browser has reached
+   * this node at the address that the members use for it; behind a forwarded port or a proxy, theirs may lead elsewhere.
    */
   update({nodes}) {
     byId("gone").hidden = false;
-    const others = this.isAtHome ? [] : nodes.filter(node => roleOf(node) !== "unreachable" && isOther(node.url));
-    sync(byId("others"), others, node => node.url, node => html("a", {href: pageAt(node.url)}, `Go to ${node.name}`), () => {});
+    this.#isDirect ||= nodes.some(node => isHere(node.url));
+    const others = (this.#hosts ?? (this.isAtHome ? [] : nodes)).filter(node => isOther(node.url));
+    sync(byId("others"), others.filter(node => roleOf(node) !== "unreachable"), node => node.url,
+      node => html("a", {href: pageAt(node.url)}, `Go to ${node.name}`), () => {});
     const isTyping = document.activeElement?.matches("input") || this.#hasDraft() || document.querySelector("dialog[open]");
-    const isDirect = nodes.some(node => isHere(node.url));
-    const follows = others.length > 0 && isDirect && !this.#stays && !isTyping;
-    byId("stay").hidden = !follows;
-    write(byId("gone-text"), follows ? `This page moves on to ${others[0].name} in a moment.` : "Trying again …");
-    if (follows && performance.now() - this.#since > GRACE_PERIOD + REDIRECT_DELAY) {
-      this.#stays = true;
-      location.assign(pageAt(others[0].url));
+    this.#follows = others.length > 0 && this.#isDirect && !this.#stays && !isTyping;
+    byId("stay").hidden = !this.#follows;
+    write(byId("gone-text"), !this.#follows ? "Trying again …"
+      : this.#isAlone ? "No other node responds. Trying again …" : "This page moves on to a node that responds in a moment.");
+    if (this.#follows && !this.#isProbing && performance.now() - this.#since > GRACE_PERIOD + REDIRECT_DELAY) {
+      this.#move(others.map(node => node.url));
     }
+  }
+
+  async #move(urls) {
+    this.#isProbing = true;
+    const found = await firstResponding(urls);
+    this.#isAlone = !found;
+    if (found && this.#follows && !this.#stays) {
+      this.#stays = true;
+      location.assign(pageAt(found));
+    }
+    setTimeout(() => { this.#isProbing = false; }, PROBE_PAUSE);
   }
 }
 

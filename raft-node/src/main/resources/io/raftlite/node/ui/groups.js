@@ -1,11 +1,13 @@
 /* The page of a cluster with groups: polls the overview, and shows the verdict, the nodes and the matrix. */
 
-import {Problem, askForToken, call, request} from "./api.js";
+import {Problem, call, replaceToken} from "./api.js";
+import {findPrograms} from "./commands.js";
 import {byId, copy, html, set, sync, write} from "./dom.js";
 import {Gone} from "./gone.js";
 import {showMatrix} from "./matrix.js";
 import {judge, verdictOf} from "./overview.js";
-import {LOST} from "./verdict.js";
+import {lacksToken, tokens} from "./token.js";
+import {CONNECTING, LOCKED, LOST} from "./verdict.js";
 import {number, plural, size} from "./words.js";
 
 /* Every node lists all its groups for an overview, so a large cluster is asked less often. */
@@ -50,31 +52,43 @@ function showZones({nodes}) {
       () => html("li", {}, html("strong"), html("span"), html("small"), html("small")), fillNode));
 }
 
+function show(latest) {
+  cluster = latest;
+  showFigures(cluster);
+  showZones(cluster);
+  showMatrix(cluster);
+}
+
+async function readCluster() {
+  self ??= (await call("/groups", {timeout: TIMEOUT})).id;
+  const overview = await call("/api/v1/overview", {timeout: TIMEOUT});
+  // A node that has joined calls itself by its address, and has another id in the cluster.
+  return {...judge(overview), self: overview.nodes.find(node => [node.id, node.url].includes(self))?.id};
+}
+
+const unavailable = ({groups}) => groups.filter(group => group.level === "bad").length;
+
 async function refresh() {
   try {
-    // The first request may wait for the user to type a token, so it has no timeout.
-    self ??= (await call("/groups")).id;
-    const overview = await call("/api/v1/overview", {signal: AbortSignal.timeout(TIMEOUT)});
-    // A node that has joined calls itself by its address, and has another id in the cluster.
-    cluster = {...judge(overview), self: overview.nodes.find(node => [node.id, node.url].includes(self))?.id};
+    const first = await readCluster();
+    // One late status can look like a lost quorum, so a second look must confirm such news.
+    show(unavailable(first) > unavailable(cluster) ? await readCluster() : first);
     gone.open();
     showVerdict(verdictOf(cluster));
-    showFigures(cluster);
-    showZones(cluster);
-    showMatrix(cluster);
   } catch (failure) {
     if (failure.status === 403) {
-      await askForToken(`${failure.message}. Use another token.`);
-      return;
+      replaceToken(failure);
     }
-    showVerdict(LOST);
-    gone.lose(failure instanceof Problem ? failure.message : undefined);
-    gone.update({nodes: cluster.nodes.filter(node => node.up)});
+    showVerdict(lacksToken() ? LOCKED : LOST);
+    if (!lacksToken()) {
+      gone.lose(failure instanceof Problem ? failure : undefined);
+      gone.update({nodes: cluster.nodes.map(node => ({...node, reachable: node.up}))});
+    }
   }
 }
 
 async function poll() {
-  if (!document.hidden) {
+  if (!document.hidden && !lacksToken()) {
     await refresh();
   }
   setTimeout(poll, PAUSE + PAUSE_PER_GROUP * cluster.groups.length);
@@ -83,5 +97,10 @@ async function poll() {
 byId("copy-remedy").addEventListener("click", event => copy(byId("verdict-command").textContent, event.currentTarget));
 write(byId("address"), location.host);
 // The page of the demo keeps working when nodes die.
-request("/demo/state").then(response => { gone.isAtHome = response.ok; }, () => {});
+findPrograms().then(isDemo => { gone.isAtHome = isDemo; });
+tokens.addEventListener("change", () => {
+  show({nodes: [], groups: []});
+  showVerdict(CONNECTING);
+  refresh();
+});
 poll();

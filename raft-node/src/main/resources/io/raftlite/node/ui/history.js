@@ -54,6 +54,15 @@ export class History {
     this.#forget();
   }
 
+  /* Forgets all but the time. */
+  clear() {
+    this.events = [];
+    this.#flows = [];
+    this.#verdicts = [];
+    this.#states.clear();
+    this.#known.clear();
+  }
+
   /* The start of the timeline: the first event, so that a young cluster's few minutes fill its width. */
   get oldest() {
     const first = Math.min(this.#first, this.events[0]?.time ?? Infinity, this.newest - SHORTEST);

@@ -3,13 +3,14 @@
  * cost depends neither on the size of the store nor on the rate of writes.
  */
 
-import {Problem, askForToken, group, request} from "./api.js";
+import {Problem, group, problemOf, replaceToken, request} from "./api.js";
 import {byId, copy, html, set, svg, sync, visible, write} from "./dom.js";
 import {openEditor} from "./editor.js";
 import {findLocks, showLocks} from "./locks.js";
 import {briefName, fullName} from "./names.js";
 import {removeFolder, removeKey} from "./removal.js";
-import {count, mayRead, mayWrite, query, read, readRights, rights, scan} from "./store.js";
+import {count, isSame, mayRead, mayWrite, query, read, readRights, rights, scan} from "./store.js";
+import {lacksToken, tokens} from "./token.js";
 import {brief, bytesOf, display, download, expiry} from "./values.js";
 import {list, plural, size, timeOfDay} from "./words.js";
 
@@ -81,6 +82,8 @@ function finish(sentence, folder, key) {
   say(sentence);
 }
 
+const poll = () => document.hidden || lacksToken() || refresh();
+
 async function refresh() {
   clearTimeout(timer);
   const own = ++round;
@@ -89,7 +92,8 @@ async function refresh() {
   let trouble = "";
   try {
     // This may wait for the user to type a token, which says nothing about the node's speed.
-    await readRights().finally(showRights);
+    await readRights();
+    showRights();
     began = performance.now();
     await load(isCurrent, {}).catch(async failure => {
       if (failure.status !== 503) {
@@ -99,14 +103,18 @@ async function refresh() {
       trouble = `These are the keys as this node has them; they may be out of date: ${failure.message}`;
     });
   } catch (failure) {
-    trouble = failure instanceof Problem ? `The keys cannot be read: ${failure.message}` : "This node does not answer. Trying again …";
+    if (failure.groups && isCurrent()) {
+      replaceToken(failure);
+    }
+    trouble = lacksToken() ? "" : failure instanceof Problem ? `The keys cannot be read: ${failure.message}`
+      : "This node does not answer. Trying again …";
   }
   if (isCurrent()) {
     write(byId("trouble"), brief(trouble, 500));
     byId("trouble").hidden = !trouble;
-    document.body.classList.toggle("stale", trouble !== "");
+    document.body.classList.toggle("stale", trouble !== "" || lacksToken());
     const pause = Math.min(MAX_PAUSE, Math.max(PAUSE, BACKOFF * (performance.now() - began)));
-    timer = setTimeout(() => document.hidden || refresh(), pause);
+    timer = setTimeout(poll, pause);
   }
 }
 
@@ -161,7 +169,6 @@ function showRights() {
   const writable = rights.write.includes("") ? "write all keys" : rights.write.length === 0 ? "only read"
     : `write keys that begin with ${list(rights.write.map(briefName))}`;
   write(byId("rights"), rights.name && `The token “${visible(rights.name)}” can ${writable}.`);
-  byId("other-token").hidden = !rights.name && rights.read.length > 0;
   byId("create").hidden = !mayWrite(folder) && !rights.write.some(prefix => prefix.startsWith(folder));
   // These two concern the whole folder, which a filtered list does not show.
   byId("export").hidden = !mayRead(folder) || filter.value !== "";
@@ -194,7 +201,7 @@ function createRow({key, folder: isFolder}) {
 }
 
 function showKey(found, noteIfMissing) {
-  const isSame = found && found.key === item?.key && found.version === item.version;
+  const isShown = isSame(found, item);
   item = found;
   byId("key").hidden = !place.key;
   byId("key-found").hidden = !item;
@@ -206,7 +213,7 @@ function showKey(found, noteIfMissing) {
   write(byId("key-version"), item.version);
   write(byId("key-expiry"), expiry(item) || "never");
   byId("edit").hidden = byId("delete").hidden = !mayWrite(item.key);
-  if (!isSame) {
+  if (!isShown) {
     showValue();
   }
 }
@@ -225,7 +232,7 @@ async function exportFolder() {
   say("Exporting …");
   const response = await request(`/api/v1/export?${query({prefix: folder})}`);
   if (!response.ok) {
-    throw new Problem(response.status, await response.json().catch(() => ({})));
+    throw await problemOf(response);
   }
   const lines = await response.blob();
   download(lines, folder, ".jsonl");
@@ -278,9 +285,11 @@ onClick("find-locks", () => {
   searchedLocks = true;
   return loadLocks(() => searchedLocks, {}, `As of ${timeOfDay(Date.now())}.`);
 });
-onClick("other-token", async () => {
-  await askForToken("");
-  refresh();
+tokens.addEventListener("change", () => {
+  Object.assign(rights, {name: "", read: [], write: []});
+  place = {};
+  say("");
+  navigate();
 });
 filter.addEventListener("input", () => {
   starts = [""];
@@ -294,7 +303,7 @@ addEventListener("hashchange", () => {
   say("");
   navigate();
 });
-document.addEventListener("visibilitychange", () => document.hidden || refresh());
+document.addEventListener("visibilitychange", poll);
 write(byId("address"), location.host);
 write(byId("group"), group ?? "");
 byId("trail").hidden = !group;

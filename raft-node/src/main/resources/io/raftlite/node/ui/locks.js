@@ -24,7 +24,7 @@ const MAX_ENTRIES = 5;
 /* The texts of the entries that were shown last, by version and key, so that each is transferred once. */
 let texts = new Map();
 
-const idOf = item => `${item.version} ${item.key}`;
+const idOf = item => `${item.life} ${item.version} ${item.key}`;
 
 /*
  * Searches so many pages of leased keys. The node walks through all keys with the prefix, so the caller decides when that is

@@ -1,17 +1,12 @@
 /* The ends of all logs side by side: a cell is an entry with its term, a column an index. */
 
-import {roleOf} from "./cluster.js";
+import {conflictOf, roleOf, termAt} from "./cluster.js";
 import {byId, html, set, sync, write} from "./dom.js";
 import {number, shortIndex, shortName, termClass} from "./words.js";
 
 const narrow = matchMedia("(max-width: 620px)");
 const head = byId("log-head");
 const body = byId("log-body");
-
-/* The term of an entry: terms has the first index of each run of entries with one term. */
-function termAt(terms = [], index) {
-  return terms.findLast(([first]) => first <= index)?.[1];
-}
 
 function cellOf(node, index) {
   if (roleOf(node) === "unreachable" || node.lastIndex === undefined || index > node.lastIndex) {
@@ -20,7 +15,7 @@ function cellOf(node, index) {
   if (index < (node.firstIndex ?? 1)) {
     return {kind: "packed", text: "▪", words: "in the snapshot"};
   }
-  const term = termAt(node.terms, index);
+  const term = termAt(node, index);
   const isCommitted = index <= (node.commitIndex ?? 0);
   return {
     kind: `entry ${termClass(term)}${isCommitted ? "" : " open"}`,
@@ -29,15 +24,18 @@ function cellOf(node, index) {
   };
 }
 
-function stateOf(node, last) {
+function stateOf(node, leader, last) {
   if (roleOf(node) === "unreachable") {
     return "no answer";
+  }
+  if (conflictOf(node, leader)) {
+    return "differs";
   }
   const behind = node.peer?.lag ?? last - node.lastIndex;
   return Number.isNaN(behind) ? "" : behind > 0 ? `${number(behind)} behind` : "up to date";
 }
 
-export function showLogs({nodes}) {
+export function showLogs({nodes, leader}) {
   const last = Math.max(0, ...nodes.filter(node => roleOf(node) !== "unreachable").map(node => node.lastIndex ?? 0));
   const count = narrow.matches ? 4 : 10;
   const first = Math.max(1, last - count + 1);
@@ -51,19 +49,19 @@ export function showLogs({nodes}) {
       set(cell, "title", title.startsWith("…") ? number(indexes[position - 1]) : null);
       set(cell, "class", position > 0 && position <= count ? "index" : null);
     });
-  sync(body, nodes, node => node.name, createRow, (row, node) => updateRow(row, node, indexes, last));
+  sync(body, nodes, node => node.name, createRow, (row, node) => updateRow(row, node, leader, indexes, last));
 }
 
 function createRow() {
   return html("tr", {}, html("th", {scope: "row"}));
 }
 
-function updateRow(row, node, indexes, last) {
+function updateRow(row, node, leader, indexes, last) {
   const snapshot = node.snapshotIndex > 0 ? `to ${number(node.snapshotIndex)}` : node.lastIndex ? "none" : "";
   const cells = [
     {kind: "name", text: shortName(node.name)},
     ...indexes.map(index => cellOf(node, index)),
-    {kind: "state", text: stateOf(node, last)},
+    {kind: "state", text: stateOf(node, leader, last)},
     {kind: "state", text: roleOf(node) === "unreachable" ? "" : snapshot}
   ];
   while (row.children.length < cells.length) {

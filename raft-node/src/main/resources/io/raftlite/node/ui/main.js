@@ -1,8 +1,9 @@
 /* Connects the feed, the history and the views of the page. */
 
-import {call, group, request} from "./api.js";
+import {call, group} from "./api.js";
 import {showCharts} from "./charts.js";
 import {clusterOf} from "./cluster.js";
+import {findPrograms} from "./commands.js";
 import {byId, copy, set, write} from "./dom.js";
 import {showEvents} from "./events.js";
 import {Feed} from "./feed.js";
@@ -12,9 +13,10 @@ import {showLogs} from "./logs.js";
 import {showMembers} from "./members.js";
 import {Player} from "./player.js";
 import {Ring} from "./ring.js";
-import {hasDraft, startSubmit} from "./submit.js";
+import {hasDraft, useMachine} from "./submit.js";
 import {Timeline} from "./timeline.js";
-import {CONNECTING, LOST, shown as judged, unjudged} from "./verdict.js";
+import {lacksToken, tokens} from "./token.js";
+import {CONNECTING, LOCKED, LOST, shown as judged, unjudged} from "./verdict.js";
 import {UNKNOWN, millis, number, shortName, timeOfDay} from "./words.js";
 
 /* Text and tables change four times a second at most, so that they can be read; charts once a second. */
@@ -35,8 +37,15 @@ feed.addEventListener("message", ({detail}) => {
   history.add(detail);
   player.hear(history);
 });
-feed.addEventListener("open", () => gone.open());
+feed.addEventListener("open", () => {
+  gone.open();
+  findMachine();
+});
 feed.addEventListener("lost", ({detail}) => gone.lose(detail));
+tokens.addEventListener("change", () => {
+  history.clear();
+  player.goLive();
+});
 player.addEventListener("change", () => { shown.words = shown.charts = 0; });
 
 function frame(now) {
@@ -60,7 +69,7 @@ function showWords() {
   cluster = clusterOf(history.at(player.time));
   const known = history.verdictAt(player.time);
   const isJudged = known && known.health !== "unknown";
-  const verdict = player.isLive && gone.isGone ? LOST : isJudged ? judged(known)
+  const verdict = lacksToken() ? LOCKED : player.isLive && gone.isGone ? LOST : isJudged ? judged(known)
     : player.isLive && !known ? CONNECTING : unjudged(cluster, known?.text);
   // Advice about the past would be wrong now.
   const {text, command} = player.isLive ? verdict : {text: "This is how it was at that moment."};
@@ -93,18 +102,19 @@ function announce(title) {
   document.title = [title, group, "Raft Lite"].filter(Boolean).join(" · ");
 }
 
-async function startStore() {
-  const {paths = {}} = await call("/openapi.json").catch(() => ({}));
-  const isStore = "/api/v1/kv" in paths;
-  startSubmit(isStore);
-  byId("pages").hidden = !isStore;
+async function findMachine() {
+  const {paths} = await call("/openapi.json").catch(() => ({}));
+  if (paths) {
+    const isStore = "/api/v1/kv" in paths;
+    useMachine(isStore);
+    byId("pages").hidden = !isStore;
+  }
 }
 
 /* Loads the demo's controls if the page is served by the demo. */
 async function startDemo() {
-  const response = await request("/demo/state").catch(() => null);
-  if (response?.ok && response.headers.get("Content-Type")?.startsWith("application/json")) {
-    gone.isAtHome = true;
+  gone.isAtHome = await findPrograms();
+  if (gone.isAtHome && !group) {
     const demo = await import("./demo.js");
     ring.enable();
     byId("demo").hidden = false;
@@ -121,5 +131,4 @@ write(byId("group"), group ?? "");
 byId("trail").hidden = !group;
 requestAnimationFrame(frame);
 feed.run();
-startStore();
 startDemo();

@@ -1,22 +1,28 @@
 /* The members and what can be done with them. A dialog says first what a change does to the majority. */
 
-import {call, group, post} from "./api.js";
-import {majorityOf, roleOf} from "./cluster.js";
+import {call, explain, group, post} from "./api.js";
+import {isAnswering, majorityOf, roleOf} from "./cluster.js";
+import {clientCommand} from "./commands.js";
 import {byId, html, set, sync, write} from "./dom.js";
-import {number, plural, quoted} from "./words.js";
+import {list, number, plural, quoted} from "./words.js";
 
 const dialog = byId("change");
-// The page of a group changes only that group. Without --group, "members remove" would change all of them.
-const client = group ? `raft-client --group ${group}` : "raft-client";
 let cluster = {nodes: [], voters: []};
 let pending = null;
 
 const isVoter = node => node.kind === "voter" || node.kind === "leaving";
+const othersThan = node => cluster.voters.filter(one => one.name !== node.name);
 
+/* A voter that does not answer has failed already. */
 function majorityWith(voters) {
-  const failures = voters - majorityOf(voters);
-  return `The ${group ? "group" : "cluster"} then has ${plural(voters, "voter")} and needs ${majorityOf(voters)} of them, so it tolerates`
-    + ` ${failures === 0 ? "no failure" : plural(failures, "failure")}.`;
+  const needed = majorityOf(voters.length);
+  const silent = voters.filter(node => !isAnswering(node)).map(node => node.name);
+  const spare = voters.length - silent.length - needed;
+  const size = `The ${group ? "group" : "cluster"} then has ${plural(voters.length, "voter")} and needs ${needed} of them`;
+  const cause = silent.length === 0 ? "," : `. ${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer,`;
+  const effect = spare < 0 ? "would lose its majority, and take no commands"
+    : `tolerates ${spare === 0 ? "no" : number(spare)} ${silent.length > 0 ? "further " : ""}failure${spare > 1 ? "s" : ""}`;
+  return `${size}${cause} so it ${effect}.`;
 }
 
 const CHANGES = {
@@ -25,15 +31,15 @@ const CHANGES = {
     isOffered: node => isVoter(node) && roleOf(node) === "follower",
     title: node => `Make ${node.name} the leader?`,
     effect: () => "The majority stays as it is. Commands wait for some milliseconds, until the new leader leads.",
-    command: node => `${client} transfer ${quoted(node.id)}`,
+    command: node => clientCommand(`transfer ${quoted(node.id)}`),
     send: node => post("/api/v1/transfer", {to: node.id})
   },
   promote: {
     label: "Promote",
     isOffered: node => node.kind === "learner",
     title: node => `Let ${node.name} vote?`,
-    effect: () => majorityWith(cluster.voters.length + 1),
-    command: node => `${client} members promote ${quoted(node.id)}`,
+    effect: node => majorityWith([...othersThan(node), node]),
+    command: node => clientCommand(`members promote ${quoted(node.id)}`),
     send: (node, index) => post("/api/v1/members", {change: "promote", id: node.id, index})
   },
   remove: {
@@ -41,9 +47,9 @@ const CHANGES = {
     isOffered: node => !isVoter(node) || cluster.voters.length > 1,
     title: node => `Remove ${node.name} from ${group ? `the group ${group}` : "the cluster"}?`,
     effect: node => isVoter(node)
-      ? `${majorityWith(cluster.voters.length - 1)}${node === cluster.leader ? " Another member takes the lead first." : ""}`
+      ? `${majorityWith(othersThan(node))}${node === cluster.leader ? " Another member takes the lead first." : ""}`
       : `${node.name} has no vote, so the majority stays as it is.`,
-    command: node => `${client} members remove ${quoted(node.id)}`,
+    command: node => clientCommand(`members remove ${quoted(node.id)}`),
     send: (node, index) => post("/api/v1/members", {change: "remove", id: node.id, index})
   }
 };
@@ -64,7 +70,11 @@ async function open(change, name) {
 }
 
 byId("change-no").addEventListener("click", () => dialog.close());
-byId("change-yes").addEventListener("click", async () => {
+byId("change-yes").addEventListener("click", async event => {
+  // The second click of a double click may only have met this button by chance.
+  if (event.detail > 1) {
+    return;
+  }
   const {change, node, index} = pending;
   const result = byId("change-result");
   byId("change-yes").disabled = true;
@@ -73,13 +83,17 @@ byId("change-yes").addEventListener("click", async () => {
     await change.send(node, index);
     dialog.close();
   } catch (problem) {
-    write(result, [problem.message, problem.hint].filter(Boolean).join(". "));
+    write(result, explain(problem));
     byId("change-yes").disabled = false;
   }
 });
 
 export function showMembers(latest) {
   cluster = latest;
+  const asked = dialog.open && cluster.nodes.find(node => node.name === pending.node.name);
+  if (asked && !byId("change-yes").disabled) {
+    write(byId("change-effect"), pending.change.effect(asked));
+  }
   sync(byId("member-rows"), cluster.nodes, node => node.name, createRow, updateRow);
 }
 

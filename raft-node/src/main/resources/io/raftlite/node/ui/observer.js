@@ -1,49 +1,63 @@
-/* Tracks the node states in the feed, so that the tour can wait for a condition. */
+/* Tracks the cluster in the feed, so that the tour can wait for a condition. */
+
+import {clusterOf} from "./cluster.js";
 
 const LIMIT = 60_000;
 
 export class Observer extends EventTarget {
-  #states = new Map();
-  /* The candidates of each term. */
+  #history;
+  /* The candidates of each term, and the terms that had a leader. */
   #candidates = new Map();
+  #won = new Set();
+  #interruption = null;
 
-  constructor(feed) {
+  constructor(feed, history) {
     super();
-    feed.addEventListener("state", ({detail: state}) => {
-      this.#states.set(state.node, state);
-      if (state.role === "candidate") {
-        this.#candidates.set(state.term, new Set(this.#candidates.get(state.term)).add(state.node));
+    this.#history = history;
+    feed.addEventListener("message", ({detail: {nodes = []}}) => {
+      for (const {node, role, term, leader} of nodes) {
+        if (role === "candidate") {
+          this.#candidates.set(term, new Set(this.#candidates.get(term)).add(node));
+        } else if (leader) {
+          this.#won.add(term);
+        }
       }
       this.dispatchEvent(new Event("change"));
     });
   }
 
-  get states() {
-    return [...this.#states.values()].filter(state => state.reachable !== false && state.role);
+  /* The time of the latest news. */
+  get time() {
+    return this.#history.newest;
   }
 
-  state(name) {
-    return this.#states.get(name);
+  get cluster() {
+    return clusterOf(this.#history.at(this.time));
   }
 
-  /* The leader of the newest term. */
-  get leader() {
-    return this.states.filter(state => state.role === "leader").sort((one, other) => other.term - one.term)[0];
+  member(name) {
+    return this.cluster.nodes.find(node => node.name === name);
   }
 
-  /* A term after this one that had several candidates. */
+  /* A term after this one that had several candidates and no leader so far. */
   splitAfter(term) {
-    return [...this.#candidates].find(([one, nodes]) => one > term && nodes.size > 1);
+    return [...this.#candidates].find(([one, nodes]) => one > term && nodes.size > 1 && !this.#won.has(one));
   }
 
-  /* Resolves with the first result of "find"; fails after the timeout. */
-  until(find, what, limit = LIMIT) {
+  /* Fails the present wait and all later ones with this error, or with null lets them wait again. */
+  interrupt(error) {
+    this.#interruption = error;
+    this.dispatchEvent(new Event("change"));
+  }
+
+  /* Resolves with the first result that "find" has for the cluster; fails after the timeout. */
+  until(find, what) {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => end(reject, new Error(`It takes too long ${what}. Heal the network, start all nodes, and try again.`)), limit);
+      const timer = setTimeout(() => end(reject, new Error(`It takes too long ${what}. Try again.`)), LIMIT);
       const check = () => {
-        const found = find();
+        const found = this.#interruption ?? find(this.cluster);
         if (found) {
-          end(resolve, found);
+          end(this.#interruption ? reject : resolve, found);
         }
       };
       const end = (settle, value) => {

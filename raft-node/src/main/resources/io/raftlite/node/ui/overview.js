@@ -1,5 +1,6 @@
 /* Ranks and words what GET /api/v1/overview says about the health of the groups. */
 
+import {clientCommand} from "./commands.js";
 import {list, number, plural, quoted} from "./words.js";
 
 const CATALOG = "_catalog";
@@ -66,7 +67,7 @@ export function verdictOf({nodes, groups, hasZones}) {
     ...down.length > 0 ? [`${some(down)} ${down.length === 1 ? "is" : "are"} down.`] : [],
     ...faulty.length > 0 ? [`The data of ${some(faulty)} is lost, old or damaged.`] : []
   ];
-  const command = "raft-client doctor";
+  const command = clientCommand("doctor");
   if (groups.length === 0) {
     return {level: "wait", title: "No groups", text: "No node that responds has started a group."};
   }
@@ -90,6 +91,6 @@ export function verdictOf({nodes, groups, hasZones}) {
     level: isWeak ? "warn" : "good",
     title: `${isDegraded ? "Degraded" : "Healthy"}, tolerates ${tolerated}`,
     text: ["Every group has a leader and a quorum.", ...causes, ...limit].join(" "),
-    command: faulty.length > 0 ? `raft-client members repair ${quoted(faulty[0].id)}` : isWeak ? command : undefined
+    command: faulty.length > 0 ? clientCommand(`members repair ${quoted(faulty[0].id)}`) : isWeak ? command : undefined
   };
 }

@@ -1,13 +1,14 @@
 /* The dialog that deletes a key or a folder. */
 
+import {explain} from "./api.js";
 import {byId, html, set, visible, write} from "./dom.js";
 import {findLocks} from "./locks.js";
 import {briefName} from "./names.js";
-import {change, count, deletePrefix, explain, isConflict} from "./store.js";
+import {change, deletePrefix, isConflict, isReplaced, scan} from "./store.js";
 import {brief} from "./values.js";
 import {number, plural} from "./words.js";
 
-/* The question is asked once, so it searches further for locks than the live list does. */
+/* The question is rare, so it searches further for locks than the live list does. */
 const LOCK_PAGES = 20;
 
 const [dialog, yes, result] = ["removal", "removal-yes", "removal-result"].map(byId);
@@ -22,11 +23,22 @@ export function removeKey(item, onDone) {
     }, onDone);
 }
 
-export async function removeFolder(folder, onDone) {
-  const [keys, found] = await Promise.all([count(folder), findLocks(folder, {}, LOCK_PAGES)]);
-  const effect = `This deletes every key that begins so, now ${plural(keys, "key")}, and cannot be undone.`;
-  ask({title: `Delete ${briefName(folder)}?`, effect, warning: warningOf(found)},
-    async () => `Deleted ${plural(await deletePrefix(folder), "key")} in ${briefName(folder)}.`, onDone);
+/*
+ * Asks again if the number of keys has changed by the time of the answer. It does so once, because a busy folder could
+ * otherwise never be deleted.
+ */
+export async function removeFolder(folder, onDone, isAskedAgain = false) {
+  const [listing, found] = await Promise.all([scan({prefix: folder, count: true}), findLocks(folder, {}, LOCK_PAGES)]);
+  const effect = `This deletes every key that begins so, now ${plural(listing.count, "key")}, and cannot be undone.`
+    + (isAskedAgain ? " The folder is in use, and keys that come until you confirm are deleted too." : "");
+  ask({title: `Delete ${briefName(folder)}?`, effect, warning: warningOf(found)}, async () => {
+    if (isAskedAgain || (await scan({prefix: folder, count: true})).count === listing.count) {
+      return dialog.open && `Deleted ${plural(await deletePrefix(folder, listing), "key")} in ${briefName(folder)}.`;
+    }
+    await removeFolder(folder, onDone, true);
+    write(result, `Nothing was deleted: the folder had ${plural(listing.count, "key")}, and has changed. Please confirm again.`);
+    return false;
+  }, onDone);
 }
 
 /* Returns the elements that name the locks of a folder; none if it certainly has no lock. */
@@ -43,27 +55,33 @@ function warningOf({locks, total, isPartial}) {
   ].filter(Boolean);
 }
 
+/* `remove` resolves with a sentence, or with false if it has deleted nothing. */
 function ask({title, effect, warning = []}, remove, onDone) {
   byId("removal-locks").replaceChildren(...warning);
   byId("removal-locks").hidden = warning.length === 0;
   write(byId("removal-title"), title);
   write(byId("removal-effect"), effect);
   write(result, "");
-  yes.onclick = async () => {
-    if (!yes.hasAttribute("aria-disabled")) {
+  yes.onclick = async event => {
+    // The second click of a double click would answer a question that nobody has read.
+    if (!yes.hasAttribute("aria-disabled") && event.detail < 2) {
       set(yes, "aria-disabled", "true");
+      write(result, "Deleting …");
       try {
         const sentence = await remove();
-        dialog.close();
-        onDone(sentence);
+        if (sentence) {
+          dialog.close();
+          onDone(sentence);
+        }
       } catch (failure) {
-        write(result, isConflict(failure)
-          ? "Conflict: nothing was deleted. The key was changed meanwhile; cancel to see it." : visible(explain(failure)));
+        const what = isReplaced(failure) ? "The store was replaced by a new one" : "The key was changed";
+        write(result, isConflict(failure) ? `Conflict: nothing was deleted. ${what} meanwhile; cancel to see it.` : visible(explain(failure)));
       }
       set(yes, "aria-disabled", null);
     }
   };
   dialog.showModal();
+  byId("removal-no").focus();
 }
 
 byId("removal-no").addEventListener("click", () => dialog.close());

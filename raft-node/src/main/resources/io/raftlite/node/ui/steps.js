@@ -1,116 +1,158 @@
-/* The steps of the tour. Each acts on the cluster, and waits until the feed shows the effect. */
+/*
+ * The steps of the tour. Each repairs the cluster, acts on it, and waits until the feed shows the effect. Its outcome is in the
+ * past tense, because it stays on the page whatever happens next.
+ */
 
 import {post} from "./api.js";
+import {conflictOf, termAt} from "./cluster.js";
+import {addVoter, at, repair} from "./repair.js";
 import {list} from "./words.js";
 
-const leaderOf = observer => observer.until(() => observer.leader, "to find a leader");
+const ATTEMPTS = 5;
 
-const nextLeader = (observer, {node, term}) => observer.until(
-  () => observer.leader?.term > term && observer.leader.node !== node && observer.leader, "to elect another leader");
+/* So many values of this size are more than the megabyte of log that a node of the demo keeps beside a snapshot. */
+const LARGE_VALUES = 5;
+const LARGE_VALUE = "x".repeat(300_000);
 
-const submit = command => post("/submit", {command});
+const namesOf = nodes => list(nodes.map(node => node.name));
 
-const hasAll = (state, index) => state.commitIndex >= index;
+async function repairedLeader(tour) {
+  await repair(tour);
+  return tour.observer.cluster.leader;
+}
 
-/* Waits until all nodes that run have an entry, and know that it is committed. */
-const everywhere = (observer, index) => observer.until(
-  () => observer.states.every(state => hasAll(state, index)) && observer.states, "until all nodes have the entry");
+const nextLeader = (observer, {name, term}) =>
+  observer.until(({leader}) => leader?.term > term && leader.name !== name && leader, "to elect another leader");
 
-/* Repairs the faults that an earlier step, or the user, has injected. */
-async function repair({hands}) {
-  await hands.act("heal");
-  for (const {name, state} of hands.state.nodes) {
-    if (state !== "running") {
-      await hands.act(state === "paused" ? "resume" : "start", [name]);
+const set = (value, leader) => post("/submit?forward=false", {command: `SET tour=${value}`}, at(leader.name));
+
+/* Commits a value. Leaders may change meanwhile, and it does no harm to set it twice. */
+async function commit(observer, value) {
+  for (let attempt = 1, since = 0; ; attempt++, since = observer.time) {
+    const leader = await observer.until(cluster => cluster.leader?.heardAt > since && cluster.leader, "to find a leader");
+    try {
+      return await set(value, leader);
+    } catch (problem) {
+      if (attempt === ATTEMPTS) {
+        throw problem;
+      }
     }
   }
 }
 
-async function transfer({observer}) {
-  const old = await leaderOf(observer);
+/* Waits until all members have an entry, and know that it is committed. */
+const everywhere = (observer, index) =>
+  observer.until(({nodes}) => nodes.every(node => node.commitIndex >= index) && nodes, "until all nodes have the entry");
+
+async function transfer(tour) {
+  const old = await repairedLeader(tour);
   await post("/api/v1/transfer", {});
-  const leader = await nextLeader(observer, old);
-  return `${leader.node} leads term ${leader.term}. A new term has begun, and it has one leader at most.`;
+  const leader = await nextLeader(tour.observer, old);
+  return `${leader.name} began term ${leader.term}, and won its election. A term has one leader at most.`;
 }
 
-async function replicate({observer}) {
-  const {index, term} = await submit(`SET tour=${Date.now()}`);
-  const nodes = await everywhere(observer, index);
-  return `Entry ${index} of term ${term} is in the logs of ${list(nodes.map(state => state.node).sort())}, and committed.`;
+async function replicate(tour) {
+  await repair(tour);
+  const {index, term} = await commit(tour.observer, Date.now());
+  const nodes = await everywhere(tour.observer, index);
+  return `Entry ${index} of term ${term} reached the logs of ${namesOf(nodes)}, and was committed.`;
 }
 
-async function loseLeader({hands, observer, say}) {
-  const old = await leaderOf(observer);
-  await hands.act("kill", [old.node]);
-  say(`${old.node} is dead. The others wait for its heartbeats…`);
+async function loseLeader(tour) {
+  const {hands, observer, say} = tour;
+  const old = await repairedLeader(tour);
+  await hands.act("kill", [old.name]);
+  say(`${old.name} is dead. The others wait for its heartbeats…`);
   const leader = await nextLeader(observer, old);
-  say(`${leader.node} leads term ${leader.term}. Now ${old.node} starts again…`);
-  const {index} = await submit("SET tour=without-you");
-  await hands.act("start", [old.node]);
-  await observer.until(() => observer.state(old.node)?.role === "follower" && observer.state(old.node).reachable !== false
-    && hasAll(observer.state(old.node), index), `until ${old.node} follows`);
-  return `${leader.node} has taken over in term ${leader.term}. ${old.node} is back as a follower, with all it has missed.`;
+  say(`${leader.name} leads term ${leader.term}. Now ${old.name} starts again…`);
+  const {index} = await commit(observer, "without-you");
+  await hands.act("start", [old.name]);
+  await everywhere(observer, index);
+  return `${leader.name} took over in term ${leader.term}. ${old.name} came back, and got all that it had missed.`;
 }
 
 /* Provokes a split vote. The vote requests must cross in flight, which takes luck, so it tries several times. */
 async function splitVote(tour) {
   const {hands, observer, say} = tour;
-  for (let attempt = 1; attempt <= 5; attempt++) {
-    const old = await leaderOf(observer);
-    say(`Attempt ${attempt}: the messages are slow, and the leader ${old.node} is paused…`);
+  for (let attempt = 1; attempt <= 2 * ATTEMPTS; attempt++) {
+    const old = await repairedLeader(tour);
+    say(`Attempt ${attempt}: the messages are slow, and the leader ${old.name} is paused…`);
     await hands.act("delay", [], {millis: 250});
-    await hands.act("pause", [old.node]);
-    const found = await observer.until(() => observer.splitAfter(old.term)
-      ?? (observer.leader?.term > old.term && observer.leader.node !== old.node), "until somebody stands for election");
+    await hands.act("pause", [old.name]);
+    await observer.until(({leader}) => observer.splitAfter(old.term) ?? leader?.term > old.term, "until somebody stands for election");
     await hands.act("heal");
     const leader = await nextLeader(observer, old);
-    await repair(tour);
-    if (found !== true) {
-      const [term, nodes] = found;
-      return `In term ${term}, ${list([...nodes].sort())} voted for themselves, and nobody had a majority. After new random times, ${leader.node} won term ${leader.term}.`;
+    await hands.act("resume", [old.name]);
+    const [term, nodes] = observer.splitAfter(old.term) ?? [];
+    if (term < leader.term) {
+      return `In term ${term}, ${list([...nodes].sort())} voted for themselves, and nobody had a majority. After new random times, ${leader.name} won term ${leader.term}.`;
     }
   }
   throw new Error("One node was always faster: random timeouts do their work. Try again.");
 }
 
-async function partition(tour) {
-  await repair(tour);
+/* Returns a member whose log has an entry where the leader has committed another. */
+function staleEntryOf({nodes, leader}) {
+  return nodes.map(node => ({node, index: conflictOf(node, leader)}))
+    .filter(({index}) => index <= leader?.commitIndex)
+    .map(({node, index}) => ({name: node.name, index, term: termAt(node, index), leader}))[0];
+}
+
+/* Gives a leader that is cut off a command. It notices the cut within a second, so the command may be too late. */
+async function strandEntry(tour) {
   const {hands, observer, say} = tour;
-  const old = await leaderOf(observer);
-  await hands.act("partition", [old.node]);
-  say(`${old.node} hears nobody. It cannot commit anything, for it has no majority…`);
-  const leader = await nextLeader(observer, old);
-  const {index} = await submit("SET tour=majority");
-  await observer.until(() => observer.state(old.node)?.role !== "leader", `until ${old.node} gives up`);
-  return `${leader.node} leads the majority in term ${leader.term}, and has committed entry ${index}. ${old.node} has given up.`;
+  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+    const old = await repairedLeader(tour);
+    await hands.act("partition", [old.name]);
+    set("minority", old).catch(() => {});
+    say(`${old.name} hears nobody. It takes a command, but cannot commit it without a majority…`);
+    await nextLeader(observer, old);
+    const {index} = await commit(observer, "majority");
+    const stale = staleEntryOf(await observer.until(cluster => cluster.leader?.commitIndex >= index && termAt(cluster.leader, index) > old.term
+      && observer.member(old.name)?.role !== "leader" && cluster, `until ${old.name} gives up`));
+    if (stale?.name === old.name) {
+      return stale;
+    }
+  }
+  throw new Error("The leader always gave up before the command reached it. Try again.");
+}
+
+async function partition(tour) {
+  const {name, index, term, leader} = await strandEntry(tour);
+  return `${name} took entry ${index} in term ${term}, could not commit it, and gave up. ${leader.name} won term ${leader.term}, and committed another entry ${index}.`;
 }
 
 async function heal(tour) {
-  await repair(tour);
   const {observer} = tour;
-  const {index} = await submit("SET tour=healed");
+  const stale = staleEntryOf(observer.cluster) ?? await strandEntry(tour);
+  await repair(tour);
+  const {index} = await commit(observer, "healed");
   const nodes = await everywhere(observer, index);
-  return `All ${nodes.length} nodes have the same log up to entry ${index}.`;
+  return `${stale.name} replaced its entry ${stale.index} of term ${stale.term} by that of term ${termAt(stale.leader, stale.index)}. All ${nodes.length} nodes had the same log up to entry ${index}.`;
 }
 
-async function snapshot({observer}) {
-  const {index} = await submit("SET tour=snapshot");
-  await post("/api/v1/snapshot", {});
-  const state = await observer.until(() => observer.states.find(one => one.snapshotIndex >= index), "to write a snapshot");
-  return `${state.node} has written a snapshot of everything up to entry ${state.snapshotIndex}.`;
-}
-
-async function join({hands, observer, say}) {
-  const old = hands.state.nodes.map(node => node.name);
-  const name = ["D", "E"].find(one => !old.includes(one));
-  if (!name) {
-    return "The cluster has five members already, and goes on when two of them fail.";
+async function snapshot(tour) {
+  const {observer, say} = tour;
+  await repair(tour);
+  say("Some large values fill the log…");
+  const first = await commit(observer, LARGE_VALUE);
+  for (let count = 1; count < LARGE_VALUES; count++) {
+    await commit(observer, LARGE_VALUE);
   }
-  await hands.act("start", [name]);
-  say(`${name} starts, and gets the log…`);
-  await observer.until(() => observer.leader?.members?.find(member => member.name === name && member.kind === "voter"),
-    `until ${name} is a member`);
-  return `${name} has the log, and votes now: the cluster has ${old.length + 1} members.`;
+  const {index} = await commit(observer, "snapshot");
+  const members = await everywhere(observer, index);
+  await Promise.all(members.map(node => post("/api/v1/snapshot", {}, at(node.name))));
+  const nodes = await observer.until(cluster => cluster.nodes.every(node => node.snapshotIndex >= index && node.firstIndex > first.index)
+    && cluster.nodes, "to write the snapshots");
+  const dropped = Math.min(...nodes.map(node => node.firstIndex)) - 1;
+  return `${namesOf(nodes)} each wrote a snapshot with entry ${index}, and dropped the entries up to ${dropped}. The logs show those as ▪.`;
+}
+
+async function join(tour) {
+  await repair(tour);
+  const name = await addVoter(tour);
+  return name ? `${name} got the log, and then a vote, as one of ${tour.observer.cluster.nodes.length} members.`
+    : "The cluster had five voters already, which is all that the demo has.";
 }
 
 export const STEPS = [
@@ -132,7 +174,7 @@ export const STEPS = [
   },
   {
     title: "A partition", paper: "§5.3", button: "Cut the leader off", run: partition,
-    text: "The network breaks, and the leader is on the small side. Without a majority it can commit nothing. The large side elects a leader of its own."
+    text: "The network breaks, and the leader is on the small side. It still takes a command, but cannot commit it. The large side elects a leader of its own."
   },
   {
     title: "Healing", paper: "§5.3", button: "Heal the network", run: heal,
@@ -140,7 +182,7 @@ export const STEPS = [
   },
   {
     title: "A snapshot", paper: "§7", button: "Write a snapshot", run: snapshot,
-    text: "A log cannot grow for ever. A node writes the state of its store to disk, and drops the entries that led to it. Nodes that are far behind get the snapshot."
+    text: "A log cannot grow for ever. A node writes the state of its store to disk, and drops all but the newest entries that led to it. Nodes that are far behind get the snapshot."
   },
   {
     title: "A new member", paper: "§6", button: "Start another node", run: join,

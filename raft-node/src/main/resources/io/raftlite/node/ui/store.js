@@ -1,11 +1,11 @@
 /* Reads and changes the keys. It uses only listings and transactions, because a path cannot name every key. */
 
-import {call, post} from "./api.js";
-
+import {call, once, post, problemOf, request} from "./api.js";
 
 const READ_TIMEOUT = 15_000;
 
-const get = path => call(path, {timeout: READ_TIMEOUT});
+/* Identifies the cluster incarnation. A version means nothing in another one, such as a group that was created again. */
+const LIFE = "X-Raft-Life";
 
 /* The prefixes that the token may read and write. An empty prefix stands for all keys. */
 export const rights = {name: "", read: [], write: []};
@@ -15,7 +15,7 @@ export const mayRead = key => rights.read.some(prefix => key.startsWith(prefix))
 export const mayWrite = key => rights.write.some(prefix => key.startsWith(prefix));
 
 export async function readRights() {
-  Object.assign(rights, await get("/api/v1/rights"));
+  Object.assign(rights, await call("/api/v1/rights", {timeout: READ_TIMEOUT}));
 }
 
 export const query = parameters => Object.entries(parameters)
@@ -23,7 +23,19 @@ export const query = parameters => Object.entries(parameters)
   .map(([name, value]) => `${name}=${encodeURIComponent(value)}`)
   .join("&");
 
-export const scan = options => get(`/api/v1/kv?${query(options)}`);
+/* Returns a listing. It and each of its items have the `life` of the cluster that has responded. */
+export async function scan(options) {
+  const response = await request(`/api/v1/kv?${query(options)}`, {timeout: READ_TIMEOUT});
+  if (!response.ok) {
+    throw await problemOf(response);
+  }
+  const life = response.headers.get(LIFE);
+  const listing = await response.json();
+  return {...listing, life, items: listing.items?.map(item => ({...item, life}))};
+}
+
+/* Whether two items certainly have the same value. */
+export const isSame = (one, other) => Boolean(one?.life) && ["key", "version", "life"].every(part => one[part] === other?.[part]);
 
 export const count = async (prefix, options) => (await scan({prefix, count: true, ...options})).count;
 
@@ -33,25 +45,22 @@ export async function read(key, known, options) {
   const first = async kind => (await scan({prefix: key, limit: 1, ...kind, ...options})).items
     .find(item => item.key === key) ?? null;
   const found = await first({keys: true});
-  if (found && known?.key === key && known.version === found.version) {
+  if (isSame(found, known)) {
     return {...found, value: known.value, base64: known.base64};
   }
   return found && first({binary: true});
 }
 
+const headersFor = seen => ({...once(), ...seen?.life && {[LIFE]: seen.life}});
+
 /* Executes a step if its key still has the version of `item`, or, without an item, does not exist. */
 export const change = (key, item, step) =>
-  post("/api/v1/txn?binary=true", {if: [item ? {key, version: item.version} : {key, absent: true}], then: [step]});
+  post("/api/v1/txn?binary=true", {if: [item ? {key, version: item.version} : {key, absent: true}], then: [step]}, headersFor(item));
 
-export const deletePrefix = async prefix => (await post("/api/v1/txn", {then: [{deletePrefix: prefix}]})).results[0].count;
+/* Deletes a folder in the cluster that has sent `listing`, and returns the number of its keys. */
+export const deletePrefix = async (prefix, listing) =>
+  (await post("/api/v1/txn", {then: [{deletePrefix: prefix}]}, headersFor(listing))).results[0].count;
 
-export const isConflict = failure => failure.code === "compare-failed";
+export const isReplaced = failure => failure.code === "cluster-replaced";
 
-/* Describes a failed write. */
-export function explain(failure) {
-  if (failure instanceof TypeError) {
-    return "The node did not answer. The change may have taken effect.";
-  }
-  const advice = failure.outcome === "unknown" ? "The change may have taken effect." : failure.hint;
-  return advice ? `${failure.message} (${advice})` : failure.message;
-}
+export const isConflict = failure => failure.code === "compare-failed" || isReplaced(failure);

@@ -1,7 +1,8 @@
 /* Sends commands, and shows their results. */
 
-import {hasToken, request} from "./api.js";
-import {byId, copy, html, visible} from "./dom.js";
+import {ROOT, once, send} from "./api.js";
+import {byId, copy, html, set, visible, write} from "./dom.js";
+import {token, tokens} from "./token.js";
 import {quoted} from "./words.js";
 
 const KEPT = 8;
@@ -22,51 +23,53 @@ export const hasDraft = () => field.value !== "" && field.value !== submitted;
 
 function curl() {
   const {path, body} = target();
-  const token = hasToken() ? '-H "Authorization: Bearer $TOKEN" ' : "";
-  return `curl ${token}${isStore ? "-d" : "--data-binary"} ${quoted(body)} ${location.origin}${path}`;
+  const authorization = token() ? '-H "Authorization: Bearer $TOKEN" ' : "";
+  return `curl ${authorization}--data-raw ${quoted(body)} ${quoted(ROOT + path.slice(1))}`;
 }
 
-async function send() {
+async function submit() {
   const {path, body, type} = target();
-  const command = field.value;
+  const show = addAnswer(field.value);
+  show("pending", "Pending …");
   try {
-    const response = await request(path, {method: "POST", body, headers: {"Content-Type": type}});
-    const text = await response.text();
-    if (response.ok && !isStore) {
-      show(command, text || "done", `index ${response.headers.get("X-Raft-Index")}`);
-      return;
-    }
-    const reply = JSON.parse(text);
-    if (reply.success) {
-      show(command, reply.result, `index ${reply.index}, term ${reply.term}`);
+    const {text, headers} = await send(path, body, {"Content-Type": type, ...once()});
+    const reply = isStore ? JSON.parse(text) : {result: text || "done", index: headers.get("X-Raft-Index")};
+    show("", reply.result, `index ${reply.index}${reply.term ? `, term ${reply.term}` : ""}`);
+  } catch ({outcome, message, hint}) {
+    if (outcome === "applied" || outcome === "not-applied") {
+      show("refused", `${outcome === "applied" ? "No" : "Refused"}: ${message}`, hint);
     } else {
-      const isUnknown = reply.outcome === "unknown";
-      show(command, reply.detail ?? reply.title, isUnknown ? "it may have taken effect" : reply.hint, true);
+      show("unknown", `Outcome unknown: ${message}`, "it may have taken effect, or may still do so");
     }
-  } catch {
-    show(command, "The node did not answer.", "it may have taken effect", true);
   }
 }
 
-function show(command, result, note, isRefused = false) {
-  answers.prepend(html("li", {class: isRefused ? "refused" : null},
-    html("code", {}, html("bdi", {}, visible(command))),
-    html("span", {}, isRefused ? "Refused: " : "", html("bdi", {}, visible(result))),
-    html("small", {}, note ?? "")));
+/* Lists a command, and returns the function that shows what has become of it. */
+function addAnswer(command) {
+  const [result, note] = [html("bdi"), html("small")];
+  const item = html("li", {}, html("code", {}, html("bdi", {}, visible(command))), html("span", {}, result), note);
+  answers.prepend(item);
   while (answers.children.length > KEPT) {
     answers.lastChild.remove();
   }
+  return (kind, text, remark = "") => {
+    set(item, "class", kind);
+    write(result, visible(text));
+    write(note, remark);
+  };
 }
 
-export function startSubmit(hasStore) {
+export function useMachine(hasStore) {
   isStore = hasStore;
   field.placeholder = isStore ? "SET x=100" : "bytes of a command, as text";
-  byId("submit").addEventListener("submit", event => {
-    event.preventDefault();
-    if (field.value) {
-      submitted = field.value;
-      send();
-    }
-  });
-  byId("curl").addEventListener("click", event => copy(curl(), event.currentTarget));
 }
+
+byId("submit").addEventListener("submit", event => {
+  event.preventDefault();
+  if (field.value) {
+    submitted = field.value;
+    submit();
+  }
+});
+byId("curl").addEventListener("click", event => copy(curl(), event.currentTarget));
+tokens.addEventListener("change", () => answers.replaceChildren(...answers.querySelectorAll(".pending")));

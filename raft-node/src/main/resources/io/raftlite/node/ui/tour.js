@@ -4,8 +4,8 @@ import {html, set, write} from "./dom.js";
 import {Observer} from "./observer.js";
 import {STEPS} from "./steps.js";
 
-export function startTour(container, hands, feed) {
-  const observer = new Observer(feed);
+export function startTour(container, hands, feed, history) {
+  const observer = new Observer(feed, history);
   const done = new Set();
   let current = 0;
   let isBusy = false;
@@ -19,6 +19,10 @@ export function startTour(container, hands, feed) {
       {type: "button", "aria-label": `Step ${number + 1}: ${step.title}`, title: step.title, onclick: () => go(number)},
       String(number + 1))));
   container.append(title, text, outcome, html("div", {class: "buttons"}, button, steps));
+  hands.addEventListener("pressed", () => observer.interrupt(new Error("You have changed the cluster meanwhile. Try this step again.")));
+
+  const isDone = () => outcome.classList.contains("done");
+  const isLast = () => current + 1 === STEPS.length;
 
   function go(number) {
     if (!isBusy) {
@@ -32,8 +36,7 @@ export function startTour(container, hands, feed) {
     const step = STEPS[current];
     title.replaceChildren(step.title, html("small", {}, ` Raft paper, ${step.paper}`));
     write(text, step.text);
-    const isOver = done.has(step) && outcome.classList.contains("done") && current + 1 < STEPS.length;
-    write(button, isOver ? `Next: ${STEPS[current + 1].title}` : step.button);
+    write(button, !isDone() ? step.button : isLast() ? "Begin the tour again" : `Next: ${STEPS[current + 1].title}`);
     button.disabled = isBusy;
     [...steps.children].forEach((child, number) => {
       set(child, "aria-current", number === current ? "step" : null);
@@ -49,17 +52,18 @@ export function startTour(container, hands, feed) {
 
   async function press() {
     const step = STEPS[current];
-    if (done.has(step) && outcome.classList.contains("done") && current + 1 < STEPS.length) {
-      go(current + 1);
+    if (isDone()) {
+      go(isLast() ? 0 : current + 1);
       return;
     }
     isBusy = true;
-    report("…", "");
+    observer.interrupt(null);
+    report("The tour repairs what is broken, and begins…", "");
     show();
     try {
       const sentence = await step.run({hands, observer, say: words => report(words, "")});
       done.add(step);
-      report(sentence, "done");
+      report(isLast() ? `${sentence} This was the last step: the tour is over.` : sentence, "done");
     } catch (problem) {
       report(problem.message, "failed");
     }

@@ -1,5 +1,6 @@
 /* Shows what the node says about the health of the cluster, which is what raft-client says. */
 
+import {clientCommand} from "./commands.js";
 import {plural} from "./words.js";
 
 const LEVELS = {healthy: "good", degraded: "warn", unavailable: "bad"};
@@ -9,7 +10,9 @@ export const CONNECTING = {
 };
 
 /* The verdict while the page has lost its node. */
-export const LOST = {level: "wait", title: "No news from the cluster", text: "What you see is how it was last."};
+export const LOST = {level: "wait", title: "No news from the cluster", text: "Whatever you see is how it was last."};
+
+export const LOCKED = {level: "wait", title: "No access to the cluster", text: ""};
 
 export function shown({health, tolerates, text}) {
   const failures = tolerates === 0 ? "no failure" : plural(tolerates, "failure");
@@ -18,7 +21,7 @@ export function shown({health, tolerates, text}) {
     title: health === "unavailable" ? "Takes no commands"
       : `${health === "healthy" ? "Healthy" : "Degraded"}, tolerates ${failures}`,
     text: text.replace(`${health}: `, ""),
-    command: health === "healthy" ? undefined : "raft-client doctor"
+    command: health === "healthy" ? undefined : clientCommand("doctor")
   };
 }
 

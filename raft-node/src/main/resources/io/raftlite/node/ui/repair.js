@@ -1,0 +1,104 @@
+/* Gives a step of the tour what it needs, whatever the user has broken: three voters at least, which all follow one leader. */
+
+import {call, post} from "./api.js";
+import {isAnswering} from "./cluster.js";
+
+/**
+ * @typedef {object} Member what the feed says about a member
+ * @property {string} id
+ * @property {string} name
+ * @property {string} kind
+ * @property {number} term
+ * @property {number} heardAt
+ * @property {string} [leader] the name of the one that it follows
+ *
+ * @typedef {{nodes: Member[], voters: Member[], leader?: Member}} Cluster
+ * @typedef {{name: string, state: string, member: boolean}} Process
+ *
+ * @typedef {object} Tour
+ * @property {{state: {nodes: Process[]}, act: (action: string, nodes?: string[]) => Promise<void>}} hands
+ * @property {{time: number, cluster: Cluster, until: <T>(find: (cluster: Cluster) => T, what: string) => Promise<T>}} observer
+ * @property {(words: string) => void} say
+ */
+
+const NAMES = ["A", "B", "C", "D", "E"];
+const MIN_VOTERS = 3;
+
+/**
+ * The header with which the demo passes a request to one node.
+ * @param {string} name
+ */
+export const at = name => ({"Demo-Node": name});
+
+/** @param {Tour} tour */
+export async function repair(tour) {
+  const {hands, observer} = tour;
+  await hands.act("heal");
+  for (const {name} of hands.state.nodes.filter(node => node.member)) {
+    await revive(tour, name);
+  }
+  await settle(tour);
+  while (observer.cluster.voters.length < MIN_VOTERS) {
+    await addVoter(tour);
+  }
+}
+
+/**
+ * @param {Tour} tour
+ * @param {string} name
+ */
+async function revive({hands, say}, name) {
+  const state = hands.state.nodes.find(node => node.name === name)?.state;
+  if (state !== "running") {
+    say(`${name} ${state === "paused" ? "resumes" : "starts"}…`);
+    await hands.act(state === "paused" ? "resume" : "start", [name]);
+  }
+}
+
+/**
+ * Only later news counts, because the last state of a node may be from before a fault.
+ * @param {Tour} tour
+ */
+function settle({observer}) {
+  const since = observer.time;
+  return observer.until(({nodes, leader}) => leader
+    && nodes.every(node => node.heardAt > since && isAnswering(node) && node.term === leader.term && node.leader === leader.name),
+  "until all members follow one leader");
+}
+
+/**
+ * Resolves with the name of the new voter; with undefined if all five nodes vote.
+ * @param {Tour} tour
+ */
+export async function addVoter(tour) {
+  const {observer, say} = tour;
+  const {nodes, voters} = observer.cluster;
+  const name = NAMES.find(one => !voters.some(voter => voter.name === one));
+  if (!name) {
+    return undefined;
+  }
+  const member = nodes.find(node => node.name === name);
+  if (member?.kind === "learner") {
+    await post("/api/v1/members", {change: "promote", id: member.id});
+  } else if (!member) {
+    await revive(tour, name);
+    say(`${name} joins, and gets the log…`);
+    await readmit(name);
+  }
+  await observer.until(cluster => cluster.voters.some(voter => voter.name === name), `until ${name} votes`);
+  await settle(tour);
+  return name;
+}
+
+/**
+ * A new node joins by itself, but one that was removed must be added.
+ * @param {string} name
+ */
+async function readmit(name) {
+  const {id, url, lastLogIndex} = await call("/api/v1/status", {headers: at(name)});
+  /** @type {{members: {id: string}[]}} */
+  const {members} = await call("/api/v1/members");
+  if (lastLogIndex > 0 && !members.some(member => member.id === id)) {
+    await post("/api/v1/members", {change: "add", id, url});
+  }
+}
