@@ -18,4 +18,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - run: .ci/run
