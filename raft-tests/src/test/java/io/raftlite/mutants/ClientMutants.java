@@ -16,6 +16,9 @@ final class ClientMutants {
     private static final String BOUNDED = "the requests of a client are bounded";
     private static final String QUIET = "a client that has released everything falls quiet";
 
+    /** The activities that hold leases. */
+    private static final String HOLDERS = "keep|lock|rival|lease|elect|share";
+
     private ClientMutants() {}
 
     static List<Mutant> all() {
@@ -45,13 +48,14 @@ final class ClientMutants {
                                 " || !current.isConfirmed(nowNanos)",
                                 "",
                                 ORDER)
-                        .in("5+flood"),
+                        .in("30+flood,flood"),
                 fault(
-                        "a renewal counts from its response",
-                        "client/leases/LeaseRenewer.java",
-                        "lease.renewed(begun);\n",
-                        "lease.renewed(now);\n",
-                        HELD),
+                                "a renewal counts from its response",
+                                "client/leases/LeaseRenewer.java",
+                                "lease.renewed(begun);\n",
+                                "lease.renewed(now);\n",
+                                HELD)
+                        .in("5," + HOLDERS),
                 fault(
                         "a lease is alive until the timer reports its loss",
                         "client/leases/LeaseUser.java",
@@ -64,7 +68,7 @@ final class ClientMutants {
                                 " - Math.min(ttlNanos / MARGIN_PART, MAX_MARGIN.toNanos());",
                                 ";",
                                 HELD)
-                        .in("12"),
+                        .in("1,ALL_ENDPOINTS,CUT_CLIENT,leader,keep|lock|rival"),
                 fault(
                         "a lease is alive until the cluster refuses a renewal",
                         "client/leases/LeaseState.java",
@@ -77,7 +81,7 @@ final class ClientMutants {
                                 "wasSeenOver |= isOpen && isPast;",
                                 "",
                                 HELD)
-                        .in("11"),
+                        .in("23," + HOLDERS),
                 fault(
                                 "a renewal is acknowledged before it is committed",
                                 "node/store/RenewalCollector.java",
@@ -86,7 +90,7 @@ final class ClientMutants {
                                         + "io.raftlite.node.kv.Reply.Outcome.OK, \"\", 0).encode(), 0, 0));"
                                         + " var _ = CompletableFuture.completedFuture(LeaseCommand.renew(batch.leases))",
                                 HELD)
-                        .in("28"),
+                        .in("10"),
                 fault(
                         "leases expire by the clock of a node, not by the time in the log",
                         "node/kv/KeyValueMachine.java",
@@ -127,12 +131,13 @@ final class ClientMutants {
                         "holder.compareTo(own) > 0",
                         EXCLUDES),
                 fault(
-                        "each attempt to take a place has a new idempotency key",
-                        "client/calls/PersistentSender.java",
-                        "leader.sendEvenIfClosed(sent)",
-                        "leader.sendEvenIfClosed(sent.isKeyed() ? ClientRequest.transaction("
-                                + "io.raftlite.protocol.StoreTransaction.decode(sent.frame().bytes())).keyed() : sent)",
-                        QUEUES),
+                                "each attempt to take a place has a new idempotency key",
+                                "client/calls/PersistentSender.java",
+                                "leader.sendEvenIfClosed(sent)",
+                                "leader.sendEvenIfClosed(sent.isKeyed() ? ClientRequest.transaction("
+                                        + "io.raftlite.protocol.StoreTransaction.decode(sent.frame().bytes())).keyed() : sent)",
+                                QUEUES)
+                        .in("183,keep|lock|rival"),
                 fault(
                         "a place whose result is lost stays in its queue",
                         "client/leases/PlaceRequests.java",
@@ -182,14 +187,13 @@ final class ClientMutants {
                                 "hedge(deadline, delay, Durations.min(backoff.multipliedBy(2), MAX_ATTEMPT), ended, send);",
                                 "",
                                 LEASES)
-                        .in("72+second"),
+                        .in("12+second"),
                 fault(
-                                "no session is opened after one could not be opened",
-                                "client/calls/SessionWriter.java",
-                                "isOpening = false;",
-                                "isOpening = reason != null;",
-                                TIME)
-                        .in("7+second"),
+                        "no session is opened after one could not be opened",
+                        "client/calls/SessionWriter.java",
+                        "isOpening = false;",
+                        "isOpening = reason != null;",
+                        TIME),
                 fault(
                         "the last attempt of a call ignores the time that is left",
                         "client/http/ClientRequest.java",
@@ -204,19 +208,18 @@ final class ClientMutants {
                                 BOUNDED)
                         .in("1,ALL_ENDPOINTS,OUTAGE,leader,read"),
                 fault(
-                                "a wait for a permit leaves its watch open if that begins late",
-                                "client/recipes/Permit.java",
-                                "var _ = watch.thenAccept(Watch::close);",
-                                "if (watch.isDone()) { var _ = watch.thenAccept(Watch::close); }",
-                                QUIET)
-                        .in("2"),
+                        "a wait for a permit leaves its watch open if that begins late",
+                        "client/recipes/Permit.java",
+                        "var _ = watch.thenAccept(Watch::close);",
+                        "if (watch.isDone()) { var _ = watch.thenAccept(Watch::close); }",
+                        QUIET),
                 fault(
                                 "a registration keeps the new lease of a failed write",
                                 "client/recipes/Registration.java",
                                 "if (!isOwner) {",
                                 "if (!isOwner && isDropped) {",
                                 QUIET)
-                        .in("5"));
+                        .in("57,register|update"));
     }
 
     private static Mutant fault(String name, String file, String old, String replacement, String breaks) {
