@@ -147,6 +147,20 @@ class ClusterPageBrowserTest {
     }
 
     @Test
+    void a_command_on_the_page_of_a_group_concerns_only_that_group() throws Exception {
+        try (RealCluster cluster = new RealCluster(directory, 2, "--groups")) {
+            cluster.useIds();
+            cluster.startAll();
+            create(cluster.url("A"), "orders", "A,B");
+            Page page = CHROMIUM.open(cluster.url("A") + "/groups/orders/", window());
+
+            page.locator("#member-rows").getByText("Remove").last().click();
+
+            assertThat(page.locator("#change-command")).containsText(" --group orders members remove ");
+        }
+    }
+
+    @Test
     void one_late_status_is_no_lost_quorum() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 1, "--groups")) {
             cluster.startAll();

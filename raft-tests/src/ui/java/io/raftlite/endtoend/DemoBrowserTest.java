@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -56,9 +57,14 @@ class DemoBrowserTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        demo = RunningProcess.start(
-                directory,
+        start(List.of());
+    }
+
+    private void start(List<String> options) throws InterruptedException {
+        List<String> command = new ArrayList<>(
                 List.of(Jars.java(), "-jar", Jars.nodeJar().toString(), "demo", "--port", String.valueOf(port)));
+        command.addAll(options);
+        demo = RunningProcess.start(directory, command);
         demo.awaitLine("what to try", line -> line.contains("--log-level info"));
         open(desktop());
     }
@@ -167,13 +173,14 @@ class DemoBrowserTest {
         assertThat(number(cut.group(4), "commitIndex")).isGreaterThanOrEqualTo(stale);
         assertThat(entry(cut.group(1), cut.group(2))).hasText(cut.group(3) + " not committed");
         assertThat(page.locator("#log-body [data-key='" + cut.group(1) + "']")).containsText("differs");
-        picture(page, "demo-partition.png");
 
         Matcher healed = step(
                 6,
                 cut.group(1) + " replaced its entry " + stale + " of term " + cut.group(3) + " by that of term (\\d+)");
         assertThat(number(cut.group(1), "commitIndex")).isGreaterThan(stale);
         assertThat(entry(cut.group(1), cut.group(2))).hasText(healed.group(1));
+        assertThat(page.locator("h1")).hasText(HEALTHY);
+        picture(page, "demo.png");
 
         String dropped = step(7, "dropped the entries up to (\\d+)").group(1);
         for (String node : FOUNDERS) {
@@ -203,6 +210,49 @@ class DemoBrowserTest {
         step(8, "D got the log, and then a vote, as one of 4 members");
 
         assertThat(status("D").getAsJsonArray("members")).hasSize(4);
+    }
+
+    @Test
+    void a_tour_in_memory_replaces_a_killed_node_also_in_a_tab_that_knows_an_earlier_demo() throws Exception {
+        step(8, "4 members");
+        page.getByLabel("Node or link").selectOption("D");
+        Page earlier = page;
+        stop();
+        start(List.of("--in-memory"));
+        page.close();
+        page = earlier;
+        assertThat(page.getByLabel("Node or link")).hasValue("A");
+
+        step(3, "came back, .* only paused");
+        act("A", "Kill");
+        step(2, "reached the logs of B, C and D");
+        act("B", "Kill");
+        act("C", "Kill");
+
+        step(2, "Start the demo again");
+    }
+
+    @Test
+    void a_step_does_not_claim_that_a_node_came_back_which_was_removed_meanwhile() {
+        List<Route> starts = new ArrayList<>();
+        page.route("**/demo/start", starts::add);
+        page.locator(".steps button").nth(2).click();
+        page.locator(".tour .main").click();
+        page.waitForCondition(() -> !starts.isEmpty());
+
+        remove(page.locator("#ring .killed").getAttribute("data-key"));
+        starts.getFirst().resume();
+
+        assertThat(page.locator(".outcome.failed")).containsText("was removed meanwhile");
+    }
+
+    @Test
+    void a_double_click_on_pause_does_not_kill_the_node() {
+        act("A", "Pause");
+
+        button(page, "Kill").dispatchEvent("click", Map.of("detail", 2));
+
+        assertThat(page.locator(".hands code")).containsText("pause A");
     }
 
     @Test
@@ -296,7 +346,7 @@ class DemoBrowserTest {
         Locator verdict = page.locator("h1");
         assertThat(verdict).hasText(HEALTHY);
         assertThat(page.locator("#demo")).hasCSS("display", "grid");
-        picture(page, "demo.png");
+        picture(page, "demo-laptop.png");
         for (String part : List.of("#ring", "#demo")) {
             BoundingBox box = page.locator(part).boundingBox();
             assertThat(box.y + box.height)

@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the page of the keys in a headless Chromium, and checks through the API what it has written. */
 @Tag("ui")
@@ -402,8 +404,7 @@ class KeysPageBrowserTest {
         start();
         put("shop/a", "1");
         open("/ui/keys.html#folder=shop/");
-        button(page, "Delete folder").click();
-        assertThat(page.locator("#removal-effect")).containsText("now 1 key,");
+        askToDeleteOneKey();
         put("shop/b", "2");
 
         page.locator("#removal-yes").click();
@@ -416,6 +417,69 @@ class KeysPageBrowserTest {
         assertThat(item("shop/b").get("value").getAsString()).isEqualTo("2");
         page.locator("#removal-yes").click();
         assertThat(page.locator("#done")).hasText("Deleted 2 keys in shop/.");
+    }
+
+    @Test
+    void a_folder_in_which_one_key_has_replaced_another_is_asked_about_again() throws Exception {
+        start();
+        put("shop/a", "1");
+        open("/ui/keys.html#folder=shop/");
+        askToDeleteOneKey();
+        send("DELETE", "kv/shop/a", "");
+        put("shop/b", "2");
+
+        page.locator("#removal-yes").click();
+
+        assertThat(page.locator("#removal-result")).containsText("Nothing was deleted");
+    }
+
+    private void askToDeleteOneKey() {
+        button(page, "Delete folder").click();
+        assertThat(page.locator("#removal-effect")).containsText("now 1 key,");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_folder_of_a_group_that_was_created_again_is_not_deleted(boolean isAskedAgain) throws Exception {
+        start("--groups");
+        GroupsApi api = new GroupsApi(store, admin);
+        api.create("orders", "A");
+        api.put("orders", "shop/a", "old");
+        open("/groups/orders/ui/keys.html#folder=shop/");
+        askToDeleteOneKey();
+        if (isAskedAgain) {
+            api.put("orders", "shop/a", "changed");
+            page.locator("#removal-yes").click();
+            assertThat(page.locator("#removal-result")).containsText("Nothing was deleted");
+        }
+        api.delete("orders");
+        api.create("orders", "A");
+        api.put("orders", "shop/b", "new");
+
+        page.locator("#removal-yes").click();
+
+        assertThat(page.locator("#removal-result")).containsText("The store was replaced");
+        assertThat(names()).hasText("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cancel_keeps_a_folder_while_its_keys_are_counted_again(boolean hasGrown) throws Exception {
+        start();
+        put("shop/a", "1");
+        open("/ui/keys.html#folder=shop/");
+        askToDeleteOneKey();
+        put(hasGrown ? "shop/b" : "other", "2");
+        page.route(Pattern.compile("count=true"), held -> {});
+        page.locator("#removal-yes").click();
+        assertThat(page.locator("#removal-result")).containsText("Deleting");
+
+        page.locator("#removal-no").click();
+        page.unrouteAll();
+
+        assertThat(page.locator("#removal-yes")).not().hasAttribute("aria-disabled", "true");
+        assertThat(page.locator("#removal")).isHidden();
+        assertThat(item("shop/a").get("value").getAsString()).isEqualTo("1");
     }
 
     @Test

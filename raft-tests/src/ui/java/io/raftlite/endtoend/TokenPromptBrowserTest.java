@@ -110,6 +110,24 @@ class TokenPromptBrowserTest {
     }
 
     @Test
+    void a_revoked_token_is_not_called_a_failed_node() throws Exception {
+        page = CHROMIUM.newPage(laptop());
+        page.clock().install();
+        page.navigate(cluster.url("A") + "/groups/orders/");
+        enter(ofOrders);
+        assertThat(page.locator("h1")).containsText("Healthy");
+        Path tokens = directory.resolve("tokens");
+
+        Files.write(tokens, Files.readAllLines(tokens).subList(0, 1));
+
+        button(page, "Cancel").click();
+        // The page tolerates a lost feed for a second.
+        page.clock().runFor(2_000);
+        assertThat(page.locator("#gone").isHidden()).isTrue();
+        assertThat(page.locator("h1")).hasText("No access to the cluster");
+    }
+
+    @Test
     void a_token_for_one_group_clears_what_the_old_one_showed_and_links_to_its_group() {
         Map<String, String> shown = Map.of(
                 "/",

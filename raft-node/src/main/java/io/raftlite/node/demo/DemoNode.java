@@ -62,8 +62,7 @@ final class DemoNode {
                 .toList());
         process = started;
         relay.serve(internalPort);
-        // The common pool may have one thread. It must not wait for this monitor, whose holder may wait for another
-        // exit.
+        // The holder of this monitor may wait for another exit, which needs the only thread of the common pool.
         var _ = started.onExit().thenRunAsync(() -> ended(started), Thread::startVirtualThread);
     }
 

@@ -8,9 +8,10 @@ import java.util.List;
  * The state of a demo, as its control server sends it in JSON.
  *
  * @param links the link between each two nodes
+ * @param inMemory whether a killed node has lost its data, and cannot start again
  * @param commands how to reach this demo from any directory
  */
-record DemoState(List<Node> nodes, List<LinkState> links, int slowMotion, Commands commands) {
+record DemoState(List<Node> nodes, List<LinkState> links, int slowMotion, boolean inMemory, Commands commands) {
     static final Gson JSON = new Gson();
 
     record Node(String name, String state, int port, boolean member) {}
@@ -39,6 +40,6 @@ record DemoState(List<Node> nodes, List<LinkState> links, int slowMotion, Comman
                         new LinkState(node.name(), other.name(), link.state(), link.delayMillis(), link.dropPercent()));
             }
         }
-        return new DemoState(nodes, links, demo.links().slowMotion(), Commands.of(demo));
+        return new DemoState(nodes, links, demo.links().slowMotion(), demo.isInMemory(), Commands.of(demo));
     }
 }

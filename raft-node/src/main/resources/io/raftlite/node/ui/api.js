@@ -86,5 +86,6 @@ export function explain(failure) {
   if (failure.outcome === "unknown") {
     return `The outcome is unknown: ${failure.message}. The change may have taken effect, or may still do so.`;
   }
-  return failure.hint ? `${failure.message} (${failure.hint})` : failure.message;
+  // The hint for a missing group is for programs.
+  return failure.hint && failure.code !== "no-group" ? `${failure.message} (${failure.hint})` : failure.message;
 }

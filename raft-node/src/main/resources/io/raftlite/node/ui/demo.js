@@ -112,7 +112,8 @@ class DemoActions extends EventTarget {
   }
 
   #button(button, nodes) {
-    return html("button", {type: "button", onclick: () => this.#press(button, nodes)}, button[0]);
+    // The second click of a double click would meet another button.
+    return html("button", {type: "button", onclick: event => event.detail > 1 || this.#press(button, nodes)}, button[0]);
   }
 
   #forLink() {
@@ -121,7 +122,7 @@ class DemoActions extends EventTarget {
 
   #offer(targets) {
     sync(this.#target, targets, ([value]) => value, ([value]) => html("option", {value}), (option, [, text]) => write(option, text));
-    if (this.#chosen.length === 0 && targets.length > 0) {
+    if (targets.length > 0 && !targets.some(([value]) => value === this.#chosen.join(" "))) {
       this.#chosen = [targets[0][0]];
     }
     this.#target.value = this.#chosen.join(" ");

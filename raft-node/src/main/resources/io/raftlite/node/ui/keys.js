@@ -28,6 +28,8 @@ const MAX_SEARCHED = 20_000;
 /* So many characters or bytes of a value are shown before "Show all". */
 const PREVIEW = 16_384;
 
+const LOADING = "Loading …";
+
 const ICONS = {folder: "M1.5 3.5h5L8 5h6.5v8h-13z", key: "M3.5 2h6l3 3v9h-9z"};
 
 const filter = byId("filter");
@@ -59,13 +61,13 @@ function navigate() {
     starts = [""];
     searchedLocks = false;
     showPath();
-    showItems([], null, "Loading …");
+    showItems([], null, LOADING);
     showLocks([], "");
     write(byId("count"), "");
   }
   if (place.key !== old.key) {
     showsAll = false;
-    showKey(null, "Loading …");
+    showKey(null, LOADING);
   }
   showRights();
   if (old.folder !== undefined && (place.key || place.folder !== old.folder)) {
@@ -112,6 +114,7 @@ async function refresh() {
   if (isCurrent()) {
     write(byId("trouble"), brief(trouble, 500));
     byId("trouble").hidden = !trouble;
+    ["keys-note", "key-note"].map(byId).filter(note => note.textContent === LOADING).forEach(note => write(note, ""));
     document.body.classList.toggle("stale", trouble !== "" || lacksToken());
     const pause = Math.min(MAX_PAUSE, Math.max(PAUSE, BACKOFF * (performance.now() - began)));
     timer = setTimeout(poll, pause);

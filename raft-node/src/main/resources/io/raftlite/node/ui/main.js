@@ -90,7 +90,10 @@ function showWords() {
   showEvents(history, player);
   showMembers(cluster);
   timeline.update();
-  if (gone.isGone) {
+  if (lacksToken()) {
+    // The node has ended the feed, but it answers.
+    gone.open();
+  } else if (gone.isGone) {
     gone.update(clusterOf(history.at(history.newest)));
   }
 }

@@ -39,6 +39,12 @@ export class Observer extends EventTarget {
     return this.cluster.nodes.find(node => node.name === name);
   }
 
+  /* A demo that starts anew uses the same terms again. */
+  forgetElections() {
+    this.#candidates.clear();
+    this.#won.clear();
+  }
+
   /* A term after this one that had several candidates and no leader so far. */
   splitAfter(term) {
     return [...this.#candidates].find(([one, nodes]) => one > term && nodes.size > 1 && !this.#won.has(one));

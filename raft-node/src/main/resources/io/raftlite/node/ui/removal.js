@@ -4,7 +4,7 @@ import {explain} from "./api.js";
 import {byId, html, set, visible, write} from "./dom.js";
 import {findLocks} from "./locks.js";
 import {briefName} from "./names.js";
-import {change, deletePrefix, isConflict, isReplaced, scan} from "./store.js";
+import {change, deletePrefix, hasChanged, isConflict, isReplaced, scan} from "./store.js";
 import {brief} from "./values.js";
 import {number, plural} from "./words.js";
 
@@ -24,15 +24,18 @@ export function removeKey(item, onDone) {
 }
 
 /*
- * Asks again if the number of keys has changed by the time of the answer. It does so once, because a busy folder could
+ * Asks again if the folder has changed by the time of the answer. It does so once, because a busy folder could
  * otherwise never be deleted.
  */
 export async function removeFolder(folder, onDone, isAskedAgain = false) {
   const [listing, found] = await Promise.all([scan({prefix: folder, count: true}), findLocks(folder, {}, LOCK_PAGES)]);
+  if (isAskedAgain && !dialog.open) {
+    return;
+  }
   const effect = `This deletes every key that begins so, now ${plural(listing.count, "key")}, and cannot be undone.`
     + (isAskedAgain ? " The folder is in use, and keys that come until you confirm are deleted too." : "");
   ask({title: `Delete ${briefName(folder)}?`, effect, warning: warningOf(found)}, async () => {
-    if (isAskedAgain || (await scan({prefix: folder, count: true})).count === listing.count) {
+    if (isAskedAgain || !await hasChanged(folder, listing)) {
       return dialog.open && `Deleted ${plural(await deletePrefix(folder, listing), "key")} in ${briefName(folder)}.`;
     }
     await removeFolder(folder, onDone, true);

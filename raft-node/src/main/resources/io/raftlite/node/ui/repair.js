@@ -16,7 +16,7 @@ import {isAnswering} from "./cluster.js";
  * @typedef {{name: string, state: string, member: boolean}} Process
  *
  * @typedef {object} Tour
- * @property {{state: {nodes: Process[]}, act: (action: string, nodes?: string[]) => Promise<void>}} hands
+ * @property {{state: {nodes: Process[], inMemory: boolean}, act: (action: string, nodes?: string[]) => Promise<void>}} hands
  * @property {{time: number, cluster: Cluster, until: <T>(find: (cluster: Cluster) => T, what: string) => Promise<T>}} observer
  * @property {(words: string) => void} say
  */
@@ -30,16 +30,35 @@ const MIN_VOTERS = 3;
  */
 export const at = name => ({"Demo-Node": name});
 
+/**
+ * The nodes that have lost their data with their process.
+ * @param {Tour} tour
+ */
+const lostNodes = ({hands: {state}}) => state.nodes.filter(node => state.inMemory && node.state === "killed").map(node => node.name);
+
+const tooManyLost = () => new Error("Too many nodes have lost their data, which was in memory. Start the demo again, best without --in-memory.");
+
 /** @param {Tour} tour */
 export async function repair(tour) {
   const {hands, observer} = tour;
   await hands.act("heal");
-  for (const {name} of hands.state.nodes.filter(node => node.member)) {
+  const members = hands.state.nodes.filter(node => node.member).map(node => node.name);
+  const lost = lostNodes(tour).filter(name => members.includes(name));
+  if (2 * lost.length >= members.length) {
+    throw tooManyLost();
+  }
+  for (const name of members.filter(one => !lost.includes(one))) {
     await revive(tour, name);
+  }
+  for (const name of lost) {
+    await settle(tour, lost);
+    await post("/api/v1/members", {change: "remove", id: name});
   }
   await settle(tour);
   while (observer.cluster.voters.length < MIN_VOTERS) {
-    await addVoter(tour);
+    if (!await addVoter(tour)) {
+      throw tooManyLost();
+    }
   }
 }
 
@@ -58,22 +77,24 @@ async function revive({hands, say}, name) {
 /**
  * Only later news counts, because the last state of a node may be from before a fault.
  * @param {Tour} tour
+ * @param {string[]} except the members that will never follow
  */
-function settle({observer}) {
+function settle({observer}, except = []) {
   const since = observer.time;
   return observer.until(({nodes, leader}) => leader
-    && nodes.every(node => node.heardAt > since && isAnswering(node) && node.term === leader.term && node.leader === leader.name),
+    && nodes.filter(node => !except.includes(node.name))
+      .every(node => node.heardAt > since && isAnswering(node) && node.term === leader.term && node.leader === leader.name),
   "until all members follow one leader");
 }
 
 /**
- * Resolves with the name of the new voter; with undefined if all five nodes vote.
+ * Resolves with the name of the new voter; with undefined if no node is left.
  * @param {Tour} tour
  */
 export async function addVoter(tour) {
   const {observer, say} = tour;
   const {nodes, voters} = observer.cluster;
-  const name = NAMES.find(one => !voters.some(voter => voter.name === one));
+  const name = NAMES.find(one => !lostNodes(tour).includes(one) && !voters.some(voter => voter.name === one));
   if (!name) {
     return undefined;
   }

@@ -26,12 +26,12 @@ const nextLeader = (observer, {name, term}) =>
 
 const set = (value, leader) => post("/submit?forward=false", {command: `SET tour=${value}`}, at(leader.name));
 
-/* Commits a value. Leaders may change meanwhile, and it does no harm to set it twice. */
-async function commit(observer, value) {
+/* Sends a request to the leader, and repeats it after the next news, because leaders may change meanwhile. */
+async function atLeader(observer, send) {
   for (let attempt = 1, since = 0; ; attempt++, since = observer.time) {
     const leader = await observer.until(cluster => cluster.leader?.heardAt > since && cluster.leader, "to find a leader");
     try {
-      return await set(value, leader);
+      return await send(leader);
     } catch (problem) {
       if (attempt === ATTEMPTS) {
         throw problem;
@@ -40,13 +40,21 @@ async function commit(observer, value) {
   }
 }
 
-/* Waits until all members have an entry, and know that it is committed. */
-const everywhere = (observer, index) =>
-  observer.until(({nodes}) => nodes.every(node => node.commitIndex >= index) && nodes, "until all nodes have the entry");
+/* It does no harm to set a value twice. */
+const commit = (observer, value) => atLeader(observer, leader => set(value, leader));
+
+/* Waits until all members have an entry, and know that it is committed. The one that is `named` must still be among them. */
+async function everywhere(observer, index, named) {
+  const members = await observer.until(({nodes}) => nodes.every(node => node.commitIndex >= index) && nodes, "until all nodes have the entry");
+  if (named && !members.some(node => node.name === named)) {
+    throw new Error(`${named} was removed meanwhile. Try this step again.`);
+  }
+  return members;
+}
 
 async function transfer(tour) {
-  const old = await repairedLeader(tour);
-  await post("/api/v1/transfer", {});
+  await repair(tour);
+  const old = await atLeader(tour.observer, leader => post("/api/v1/transfer", {}, at(leader.name)).then(() => leader));
   const leader = await nextLeader(tour.observer, old);
   return `${leader.name} began term ${leader.term}, and won its election. A term has one leader at most.`;
 }
@@ -61,14 +69,17 @@ async function replicate(tour) {
 async function loseLeader(tour) {
   const {hands, observer, say} = tour;
   const old = await repairedLeader(tour);
-  await hands.act("kill", [old.name]);
-  say(`${old.name} is dead. The others wait for its heartbeats…`);
+  // A node that has its data in memory could not come back from a kill.
+  const {inMemory} = hands.state;
+  await hands.act(inMemory ? "pause" : "kill", [old.name]);
+  say(`${old.name} is ${inMemory ? "paused" : "dead"}. The others wait for its heartbeats…`);
   const leader = await nextLeader(observer, old);
-  say(`${leader.name} leads term ${leader.term}. Now ${old.name} starts again…`);
+  say(`${leader.name} leads term ${leader.term}. Now ${old.name} comes back…`);
   const {index} = await commit(observer, "without-you");
-  await hands.act("start", [old.name]);
-  await everywhere(observer, index);
-  return `${leader.name} took over in term ${leader.term}. ${old.name} came back, and got all that it had missed.`;
+  await hands.act(inMemory ? "resume" : "start", [old.name]);
+  await everywhere(observer, index, old.name);
+  return `${leader.name} took over in term ${leader.term}. ${old.name} came back, and got all that it had missed.`
+    + (inMemory ? " It was only paused, because its data is in memory." : "");
 }
 
 /* Provokes a split vote. The vote requests must cross in flight, which takes luck, so it tries several times. */
@@ -76,6 +87,7 @@ async function splitVote(tour) {
   const {hands, observer, say} = tour;
   for (let attempt = 1; attempt <= 2 * ATTEMPTS; attempt++) {
     const old = await repairedLeader(tour);
+    observer.forgetElections();
     say(`Attempt ${attempt}: the messages are slow, and the leader ${old.name} is paused…`);
     await hands.act("delay", [], {millis: 250});
     await hands.act("pause", [old.name]);
@@ -127,7 +139,7 @@ async function heal(tour) {
   const stale = staleEntryOf(observer.cluster) ?? await strandEntry(tour);
   await repair(tour);
   const {index} = await commit(observer, "healed");
-  const nodes = await everywhere(observer, index);
+  const nodes = await everywhere(observer, index, stale.name);
   return `${stale.name} replaced its entry ${stale.index} of term ${stale.term} by that of term ${termAt(stale.leader, stale.index)}. All ${nodes.length} nodes had the same log up to entry ${index}.`;
 }
 
@@ -152,7 +164,7 @@ async function join(tour) {
   await repair(tour);
   const name = await addVoter(tour);
   return name ? `${name} got the log, and then a vote, as one of ${tour.observer.cluster.nodes.length} members.`
-    : "The cluster had five voters already, which is all that the demo has.";
+    : "No node was left to add: the demo has five.";
 }
 
 export const STEPS = [

@@ -23,7 +23,7 @@ export const query = parameters => Object.entries(parameters)
   .map(([name, value]) => `${name}=${encodeURIComponent(value)}`)
   .join("&");
 
-/* Returns a listing. It and each of its items have the `life` of the cluster that has responded. */
+/* Returns a listing. It has the log `index` of its state, and it and its items have the `life` of the cluster. */
 export async function scan(options) {
   const response = await request(`/api/v1/kv?${query(options)}`, {timeout: READ_TIMEOUT});
   if (!response.ok) {
@@ -31,7 +31,7 @@ export async function scan(options) {
   }
   const life = response.headers.get(LIFE);
   const listing = await response.json();
-  return {...listing, life, items: listing.items?.map(item => ({...item, life}))};
+  return {...listing, life, index: response.headers.get("X-Raft-Index"), items: listing.items?.map(item => ({...item, life}))};
 }
 
 /* Whether two items certainly have the same value. */
@@ -51,7 +51,24 @@ export async function read(key, known, options) {
   return found && first({binary: true});
 }
 
-const headersFor = seen => ({...once(), ...seen?.life && {[LIFE]: seen.life}});
+const lifeOf = seen => seen?.life ? {[LIFE]: seen.life} : {};
+
+const headersFor = seen => ({...once(), ...lifeOf(seen)});
+
+/* Whether a folder may have changed since it was counted. Keys may have come and gone in equal numbers. */
+export async function hasChanged(prefix, listing) {
+  // A watch may lag, but not behind a read at the same node.
+  if (await count(prefix) !== listing.count) {
+    return true;
+  }
+  const watch = `/api/v1/watch?${query({prefix, from: listing.index, wait: "1ms", binary: true})}`;
+  return call(watch, {headers: lifeOf(listing), timeout: READ_TIMEOUT}).then(({changes}) => changes.length > 0, failure => {
+    if (isReplaced(failure)) {
+      throw failure;
+    }
+    return true;
+  });
+}
 
 /* Executes a step if its key still has the version of `item`, or, without an item, does not exist. */
 export const change = (key, item, step) =>
