@@ -162,6 +162,8 @@ class DemoBrowserTest {
 
         String killed = step(3, "(\\w) came back").group(1);
         assertThat(number(killed, "commitIndex")).isGreaterThan(Long.parseLong(written.group(1)));
+        assertThat(page.locator("h1")).hasText(HEALTHY);
+        picture(page, "demo.png");
 
         // The split needs luck, and the page says so if it has had none.
         step(4, "voted for themselves|One node was always faster");
@@ -179,8 +181,6 @@ class DemoBrowserTest {
                 cut.group(1) + " replaced its entry " + stale + " of term " + cut.group(3) + " by that of term (\\d+)");
         assertThat(number(cut.group(1), "commitIndex")).isGreaterThan(stale);
         assertThat(entry(cut.group(1), cut.group(2))).hasText(healed.group(1));
-        assertThat(page.locator("h1")).hasText(HEALTHY);
-        picture(page, "demo.png");
 
         String dropped = step(7, "dropped the entries up to (\\d+)").group(1);
         for (String node : FOUNDERS) {
