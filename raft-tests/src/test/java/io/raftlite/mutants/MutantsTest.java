@@ -62,7 +62,8 @@ class MutantsTest {
     /** How a mutant was detected. */
     private record Detection(Mutant mutant, String violation, String where, Duration time) {
         private String row() {
-            return "| " + mutant.name() + " | " + mutant.breaks() + " | " + sentence() + " | " + where + " | "
+            String cell = where.replace("|", "\\|");
+            return "| " + mutant.name() + " | " + mutant.breaks() + " | " + sentence() + " | " + cell + " | "
                     + String.format("%.1f s", time.toMillis() / 1_000.0) + " |";
         }
 
