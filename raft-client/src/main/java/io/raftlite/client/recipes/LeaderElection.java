@@ -6,7 +6,6 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.calls.RecipeAccess;
 import io.raftlite.client.text.ClientCodes;
-import io.raftlite.protocol.StoreTransaction;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -202,7 +201,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void lead(Lease heldLease, long token) {
-        heldLease.requireKey(StoreTransaction.appendedKey(name + "/", token));
+        heldLease.requireKey(name + "/" + RecipeSupport.number(token));
         Task task = tasks.get();
         CompletableFuture<Void> ended = new CompletableFuture<>();
         Thread thread = new Thread(() -> run(task, heldLease, token, ended), "leader-of-" + name);

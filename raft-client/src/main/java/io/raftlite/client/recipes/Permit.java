@@ -13,7 +13,6 @@ import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.RecipeAccess;
 import io.raftlite.client.recipes.Acquisition.Mode;
 import io.raftlite.client.text.ClientCodes;
-import io.raftlite.protocol.StoreTransaction;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -75,7 +74,7 @@ public final class Permit implements AutoCloseable {
                     place = call.takePlace(call.process + SHARED, lease, RecipeSupport.MAX_WAIT);
                     enter(call, place, lease, permits);
                 }
-                lease.requireKey(holderKey(call, call.await(place.taken())));
+                lease.requireKey(call.name + HOLDERS + RecipeSupport.number(call.await(place.taken())));
                 call.confirm(place);
                 return new Permit(lease, place, permits == READERS ? call.hold(Mode.READ, lease) : () -> {});
             } catch (Throwable failure) {
@@ -84,10 +83,6 @@ public final class Permit implements AutoCloseable {
                 throw failure;
             }
         });
-    }
-
-    private static String holderKey(Acquisition call, long token) {
-        return StoreTransaction.appendedKey(call.name + HOLDERS, token);
     }
 
     private static boolean followsNoWriter(Acquisition call, Place reader) {
@@ -106,7 +101,7 @@ public final class Permit implements AutoCloseable {
 
     private static void enter(Acquisition call, Place place, Lease lease, int permits) {
         long token = call.await(place.taken());
-        String number = StoreTransaction.appendedKey("", token);
+        String number = RecipeSupport.number(token);
         if (!maySkipQueue(call, number, permits)) {
             if (permits == READERS && !place.first().isDone()) {
                 call.refuseIfHeld(Mode.READ, " to read, and a writer waits for that");
@@ -162,7 +157,7 @@ public final class Permit implements AutoCloseable {
     /** Waits until the readers that came before a writer have left. The writer is first in the queue, and must recheck that after. */
     static void awaitReaders(Acquisition call, Lease lease, long writerToken) {
         // A later reader has only a brief key, which must not refuse a writer that does not wait.
-        String own = holderKey(call, writerToken);
+        String own = call.name + HOLDERS + RecipeSupport.number(writerToken);
         awaitFewerHolders(call, lease, 1, holder -> holder.compareTo(own) < 0);
     }
 

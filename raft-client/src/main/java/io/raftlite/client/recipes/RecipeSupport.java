@@ -55,6 +55,12 @@ final class RecipeSupport {
         var _ = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
     }
 
+    /** Returns a token as the end of a key in a queue. The protocol has this too, but recipes must not use that package. */
+    static String number(long token) {
+        String digits = Long.toString(token);
+        return "0".repeat(20 - digits.length()) + digits;
+    }
+
     /** Returns the process id and the host name. */
     static String process() {
         return Host.PROCESS;
