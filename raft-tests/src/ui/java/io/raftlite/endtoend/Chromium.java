@@ -81,6 +81,8 @@ final class Chromium implements BeforeEachCallback, AfterEachCallback, AfterAllC
     Page newPage(Browser.NewContextOptions options) {
         Page page = browser.newContext(options).newPage();
         page.setDefaultTimeout((double) RunningProcess.LIMIT.toMillis());
+        // Without a graphics card, sixty frames a second would take a processor from the nodes.
+        page.addInitScript("requestAnimationFrame = draw => setTimeout(() => draw(performance.now()), 125)");
         page.onPageError(errors::add);
         page.onDialog(dialog -> {
             if (!dialog.type().equals("beforeunload")) {
