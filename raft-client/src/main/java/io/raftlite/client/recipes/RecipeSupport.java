@@ -55,7 +55,7 @@ final class RecipeSupport {
         var _ = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
     }
 
-    /** Returns a token as the end of a key in a queue. The protocol has this too, but recipes must not use that package. */
+    /** Returns a token as the end of a key in a queue. The protocol has this too, but recipes may use only its constants. */
     static String number(long token) {
         String digits = Long.toString(token);
         return "0".repeat(20 - digits.length()) + digits;
