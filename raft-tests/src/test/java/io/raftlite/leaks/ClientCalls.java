@@ -110,7 +110,7 @@ final class ClientCalls implements AutoCloseable {
             case "KeyExport.ofBackup(Path,String)" -> finish(KeyExport.ofBackup(nodes.backup, ""));
             case "KeyExport.to(Path,CopyOption[])" -> store.exportKeys("").to(file);
             case "Transaction.deleteAll()" ->
-                finish(store.transaction().ifAbsent("other").deleteAll());
+                finish(store.transaction().ifAbsent("other").deleteAll().submit());
             case "Transaction.append(String,String,Lease)" ->
                 finish(store.transaction().append(SCRATCH + unique() + "/", "v", (Lease) receiver(Lease.class)));
             case "Watch.failure()", "CachedKeys.failure()" ->
