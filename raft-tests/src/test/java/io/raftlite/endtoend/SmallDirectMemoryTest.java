@@ -93,7 +93,7 @@ class SmallDirectMemoryTest {
 
     @Test
     void a_node_without_enough_direct_memory_names_that_limit_and_not_the_heap() throws Exception {
-        RunningProcess node = node("-XX:MaxDirectMemorySize=40k", "--id A --port " + FreePorts.next());
+        RunningProcess node = node("-XX:MaxDirectMemorySize=1k", "--id A --port " + FreePorts.next());
 
         assertThat(node.awaitExit(TIMEOUT)).as(node.text()).isEqualTo(1);
         assertThat(node.text()).contains("a larger -XX:MaxDirectMemorySize").doesNotContain("larger heap");
