@@ -284,8 +284,15 @@ class DemoBrowserTest {
     }
 
     @Test
-    void a_new_tab_can_start_the_nodes_when_all_are_dead() {
-        FOUNDERS.forEach(node -> act(node, "Kill"));
+    void the_controls_stay_in_place_while_all_nodes_die_and_a_new_tab_can_start_them() {
+        assertThat(page.locator("#demo")).hasCSS("display", "grid");
+        assertThat(page.locator("#pages")).isVisible();
+        double top = page.locator("#demo").boundingBox().y;
+        for (String node : FOUNDERS) {
+            act(node, "Kill");
+            assertThat(page.locator(node.equals("C") ? "#gone" : "#remedy")).isVisible();
+            assertThat(page.locator("#demo").boundingBox().y).isEqualTo(top);
+        }
 
         open(desktop());
 
