@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.calls.RecipeAccess;
+import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.leases.LeaseShutdown;
 import io.raftlite.protocol.QueueQuery;
 import java.time.Duration;
@@ -18,7 +19,7 @@ final class ClientRecipeAccess extends RecipeAccess {
     public Place joinReaders(RaftClient client, String name, String text, Lease lease, Duration atMost) {
         return client.coordination()
                 .places()
-                .begin(LockQueues.requireName(name) + QueueQuery.HELD_BY, text, lease, atMost, Place.Use.READER);
+                .begin(StoreRequests.requireKey(name) + QueueQuery.HELD_BY, text, lease, atMost, Place.Use.READER);
     }
 
     @Override

@@ -20,9 +20,6 @@ final class LockQueues {
     private static final int MAX_WAITING = 1_000;
     private static final Duration MAX_WAIT = Duration.ofDays(365);
 
-    /** Parts of a path that would lead to another path. */
-    private static final Pattern DOTS = Pattern.compile("(^|.*/)\\.\\.?(/.*|$)");
-
     /** The key of a waiter is the name of the queue, a slash, and a number of 20 digits. */
     private static final Pattern NUMBER = Pattern.compile("\\d{20}");
 
@@ -33,15 +30,6 @@ final class LockQueues {
 
     LockQueues(ClientContext cluster) {
         this.cluster = cluster;
-    }
-
-    static String requireName(String queue) {
-        if (StoreRequests.requirePlainKey(queue).contains(".")
-                && DOTS.matcher(queue).matches()) {
-            throw StoreRequests.invalid(
-                    "the name '" + queue + "' has a part that is '.' or '..'", "choose another name");
-        }
-        return queue;
     }
 
     /** Takes a place for the program. */
@@ -56,7 +44,7 @@ final class LockQueues {
     }
 
     Place begin(String queue, String text, Lease lease, Duration atMost, Place.Use use) {
-        requireName(queue);
+        StoreRequests.requireKey(queue);
         StoreRequests.requireText("text", text);
         Objects.requireNonNull(lease, "lease");
         if (atMost.isNegative()) {
@@ -81,7 +69,7 @@ final class LockQueues {
 
     /** Returns the request for the first waiter. */
     static ClientRequest first(String queue) {
-        String name = StoreRequests.encode(StoreRequests.requirePlainKey(queue));
+        String name = StoreRequests.encode(StoreRequests.requireKey(queue));
         return ClientRequest.get(
                 ApiRoute.KEYS,
                 "?leased=true&binary=true&limit=100&prefix=" + name + "%2F&after=" + name

@@ -86,6 +86,21 @@ class RecipesTest {
     }
 
     @Test
+    void the_name_of_a_lock_may_be_any_key() {
+        for (String name : List.of("invoices/Ada Lovelace", "a=b", " \n+%41?#&ä😀", "..", "a/../b")) {
+            try (Lock _ = Lock.acquire(client, name, LONG)) {
+                assertThat(Lock.holder(other, name)).as(name).isPresent();
+                assertThat(Lock.tryAcquire(other, name)).as(name).isEmpty();
+            }
+            try (Permit _ = ReadWriteLock.read(other, name, LONG);
+                    Permit _ = Semaphore.acquire(client, name, 2, LONG)) {
+                assertThat(client.count(name + "/").join()).as(name).isEqualTo(2);
+            }
+            assertThat(client.count(name + "/").join()).as(name).isZero();
+        }
+    }
+
+    @Test
     void a_lock_is_free_if_only_other_keys_are_below_its_name() {
         client.set("mails/00000000000000000001", "to ann").join();
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         footer = "raft-client elect scheduler --as host1 -- sleep 60")
 final class ElectCommand extends Subcommand {
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "the election, one word without =")
+    @Parameters(index = "0", paramLabel = "NAME", description = "the election, any key")
     private String name = "";
 
     @Parameters(index = "1..*", paramLabel = "COMMAND", arity = "1..*", description = "what to run, after --")

@@ -30,7 +30,7 @@ final class LockCommand extends Subcommand {
     /** The end of the help for {@code --ttl}; see {@link StopSchedule}. */
     static final String NOTICE = "the command gets SIGTERM a fifth of that before SIGKILL, 5s at most [15s]";
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "the lock, one word without =")
+    @Parameters(index = "0", paramLabel = "NAME", description = "the lock, any key")
     private String name = "";
 
     @Parameters(index = "1..*", paramLabel = "COMMAND", arity = "1..*", description = "what to run, after --")

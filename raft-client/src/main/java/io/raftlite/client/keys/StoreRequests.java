@@ -11,6 +11,7 @@ import io.raftlite.client.text.Keys;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.ErrorCodes;
+import io.raftlite.protocol.StoreTransaction;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -72,6 +73,15 @@ public final class StoreRequests {
                         + parameters);
     }
 
+    /** Returns the command that removes keys together. Its result is a number for a text command, and else that of a transaction. */
+    public static ClientRequest delete(List<String> keys) {
+        return keys.stream().map(StoreRequests::requireKey).allMatch(Keys::isPlain)
+                ? ClientRequest.command("DEL " + String.join(" ", keys))
+                : ClientRequest.transaction(new StoreTransaction(
+                        List.of(),
+                        keys.stream().map(StoreTransaction.Step::delete).toList()));
+    }
+
     public static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
@@ -85,9 +95,7 @@ public final class StoreRequests {
 
     public static String requirePlainKey(String key) {
         if (!Keys.isPlain(requireKey(key))) {
-            throw invalid(
-                    "counters and locks need a key of one word without '=', unlike '" + key + "'",
-                    "choose another key");
+            throw invalid("a counter needs a key of one word without '=', unlike '" + key + "'", "choose another key");
         }
         return key;
     }

@@ -11,6 +11,7 @@ import io.raftlite.client.calls.LeaderCaller;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.ClientCodes;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Content;
@@ -200,7 +201,7 @@ public final class PlaceRequests {
     }
 
     private CompletableFuture<NodeResponse> delete(List<String> keys) {
-        return send(ClientRequest.command("DEL " + String.join(" ", keys)).repeatable());
+        return send(StoreRequests.delete(keys).repeatable());
     }
 
     private CompletableFuture<NodeResponse> send(ClientRequest frame) {

@@ -9,6 +9,7 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.RequestOptions;
 import io.raftlite.client.keys.StoreRequests;
 import io.raftlite.client.text.Json;
+import io.raftlite.client.text.Keys;
 import io.raftlite.common.Futures;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,9 @@ public final class OlderNodes {
     private static final int MAX_ENCODED_KEY_LENGTH = 8 << 10;
 
     private static final int MAX_READ_WAITERS = 100;
+
+    /** Parts of a path that would lead to another path. */
+    private static final Pattern DOTS = Pattern.compile("(^|/)\\.\\.?(/|$)");
 
     /** Sends a request to the leader, and repeats it as its kind allows. */
     public interface Sender {
@@ -122,6 +127,12 @@ public final class OlderNodes {
         if (query.question() == QueueQuery.Question.OWN_TOKENS) {
             // No route shows the lease of a key.
             return Optional.empty();
+        }
+        if (!Keys.isPlain(query.name()) || DOTS.matcher(query.name()).find()) {
+            return Optional.of(_ -> CompletableFuture.failedFuture(StoreRequests.invalid(
+                    "a node of 1.10 takes only a lock name of one word without '=', and without a part '.' or '..', unlike '"
+                            + query.name() + "'",
+                    "upgrade all nodes to 2.0, or choose another name")));
         }
         String waiter = StoreRequests.encode(query.name()).replace("%2F", "/") + "/" + query.token();
         ClientRequest request = query.question() == QueueQuery.Question.WAITERS_AHEAD

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node here refuses the frames that release 1.10 does not know, and serves the routes that replace them. */
 class OlderNodesTest {
@@ -86,6 +87,18 @@ class OlderNodesTest {
         // JSON does not say whether the queue was empty.
         assertThat(place.join(_ -> {})).succeedsWithin(WAIT).isEqualTo(PlaceRequests.Joined.EARLIER);
         return place;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a b", "a=b", "..", "a/../b", "./a", "a/."})
+    void a_lock_name_that_the_older_routes_cannot_carry_is_refused_with_advice(String name) {
+        assertThat(joined(name).isFirst(Duration.ZERO, false))
+                .failsWithin(WAIT)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        InvalidCommand.class,
+                        refusal -> assertThat(refusal.hint()).contains("upgrade all nodes"));
     }
 
     @Test

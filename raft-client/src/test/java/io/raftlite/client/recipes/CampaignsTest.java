@@ -163,7 +163,7 @@ class CampaignsTest {
 
     @Test
     void a_campaign_that_the_client_refuses_ends_its_lease() {
-        assertThatThrownBy(() -> candidate("..", token -> {})).isInstanceOf(InvalidCommand.class);
+        assertThatThrownBy(() -> candidate("", token -> {})).isInstanceOf(InvalidCommand.class);
 
         awaitEndOfLease();
     }

@@ -93,8 +93,8 @@ class LockAttemptsTest {
 
     @Test
     void a_name_that_is_no_key_is_the_reason_that_is_reported() {
-        assertThatThrownBy(() -> Lock.acquire(client, "a b", WAIT)).isInstanceOf(InvalidCommand.class);
-        assertThatThrownBy(() -> Semaphore.acquire(client, "a b", 2, WAIT)).isInstanceOf(InvalidCommand.class);
+        assertThatThrownBy(() -> Lock.acquire(client, "", WAIT)).isInstanceOf(InvalidCommand.class);
+        assertThatThrownBy(() -> Semaphore.acquire(client, "", 2, WAIT)).isInstanceOf(InvalidCommand.class);
     }
 
     /** The fourth attempt would succeed. */

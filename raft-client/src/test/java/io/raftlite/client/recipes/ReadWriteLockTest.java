@@ -59,8 +59,8 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void a_wrong_name_is_refused_as_the_reader_has_written_it() {
-        assertThatThrownBy(() -> ReadWriteLock.read(client, "a b", WAIT)).hasMessageContaining("'a b'");
+    void an_empty_name_is_refused_although_the_queue_of_its_readers_has_a_name() {
+        assertThatThrownBy(() -> ReadWriteLock.read(client, "", WAIT)).hasMessageContaining("cannot be empty");
     }
 
     /** A reader is first among the holders also while a writer holds the lock, so it must always ask. */

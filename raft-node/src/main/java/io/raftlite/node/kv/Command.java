@@ -98,18 +98,6 @@ public final class Command {
         return StoreTransaction.isTextCommandKey(key);
     }
 
-    /**
-     * Validates a key, and returns it.
-     *
-     * @throws IllegalArgumentException unless it is one word without {@code =}
-     */
-    public static String requireKey(String key) {
-        if (!isKey(key)) {
-            throw new IllegalArgumentException("a key is one word without '=': '" + key + "' is not");
-        }
-        return key;
-    }
-
     private static void require(boolean fits, CommandVerb verb) {
         if (!fits) {
             throw new IllegalArgumentException("usage: " + verb.usage());

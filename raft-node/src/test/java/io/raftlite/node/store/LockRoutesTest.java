@@ -82,6 +82,21 @@ class LockRoutesTest {
     }
 
     @Test
+    void a_name_may_be_any_key() throws Exception {
+        String name = "invoices/Ada%20Lovelace%3D%0A%C3%A4";
+        JsonObject first = take(name, lease());
+        JsonObject second = take(name, lease());
+        assertThat(first.get("key").getAsString()).startsWith("invoices/Ada Lovelace=\nä/0");
+        assertThat(second.get("held").getAsBoolean()).isFalse();
+
+        CompletableFuture<JsonObject> secondGets = await(place(name, second));
+        JsonObject released = ApiResponses.good(send("DELETE", place(name, first), ""));
+
+        assertThat(released.get("deleted").getAsInt()).isEqualTo(1);
+        assertThat(secondGets.join().get("held").getAsBoolean()).isTrue();
+    }
+
+    @Test
     void repeated_request_gets_the_position_of_the_first_one() throws Exception {
         String holder = lease();
         String waiter = lease();
@@ -253,9 +268,9 @@ class LockRoutesTest {
     void release_removes_only_the_named_waiter() throws Exception {
         String other = place("jobs/e", take("jobs/e", lease()));
 
-        HttpResponse<String> refused = send("DELETE", "x%20" + other, "");
+        HttpResponse<String> released = send("DELETE", "x%20" + other, "");
 
-        assertThat(ApiResponses.problem(refused)).isEqualTo("400 malformed");
+        assertThat(ApiResponses.good(released).get("deleted").getAsInt()).isZero();
         assertThat(send("GET", other, "").statusCode()).isEqualTo(200);
     }
 
