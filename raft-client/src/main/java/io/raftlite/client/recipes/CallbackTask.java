@@ -3,7 +3,7 @@ package io.raftlite.client.recipes;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** One term of an election with two callbacks. An interrupt alone could not end it, because the first callback may swallow that. */
+/** The task of a {@link Term} with two callbacks. An interrupt alone could not end it, because the first callback may swallow that. */
 final class CallbackTask implements LeaderElection.Task {
     private final LongConsumer granted;
     private final Runnable revoked;

@@ -9,8 +9,6 @@ import io.raftlite.client.text.ClientCodes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LeaderElection.class);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration EXIT_DELAY = Duration.ofSeconds(2);
 
     /** What the leader does. */
     @FunctionalInterface
@@ -55,9 +51,6 @@ public final class LeaderElection implements AutoCloseable {
          */
         void run(long token) throws Exception;
     }
-
-    /** @param ended completes when the task has ended; its thread then releases the lease */
-    private record Term(Thread thread, Task task, CompletableFuture<Void> ended) {}
 
     private final RaftClient client;
     private final String name;
@@ -130,10 +123,7 @@ public final class LeaderElection implements AutoCloseable {
 
     /** Returns whether this process certainly leads now. Use the token where it matters. */
     public synchronized boolean isLeading() {
-        return leading != null
-                && !(leading.task instanceof CallbackTask callbacks && callbacks.isOver())
-                && lease != null
-                && lease.isAlive();
+        return leading != null && leading.isHeld();
     }
 
     /** Joins the end of the queue of candidates, with a new lease. */
@@ -202,11 +192,7 @@ public final class LeaderElection implements AutoCloseable {
 
     private void lead(Lease heldLease, long token) {
         heldLease.requireKey(name + "/" + RecipeSupport.number(token));
-        Task task = tasks.get();
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        Thread thread = new Thread(() -> run(task, heldLease, token, ended), "leader-of-" + name);
-        Term term = new Term(thread, task, ended);
-        thread.setDaemon(true);
+        Term term = new Term(name, heldLease, token, tasks.get(), () -> release(heldLease));
         // The listener comes first, so that the exit never finds a running task without it.
         heldLease.onLost(() -> onLost(term));
         synchronized (this) {
@@ -214,58 +200,17 @@ public final class LeaderElection implements AutoCloseable {
                 return;
             }
             leading = term;
-            thread.start();
+            term.thread.start();
         }
     }
 
     /** Lasts as long as the task, because a client that closes at exit lets another process lead once this listener has returned. */
     private static void onLost(Term term) {
-        stop(term);
-        // A thread that starts after the loss runs no task.
-        if (term.thread.isAlive() && term.thread != Thread.currentThread()) {
-            term.ended.join();
-        }
+        term.stop();
+        term.awaitTask();
     }
 
-    private static void stop(Term term) {
-        if (term.task instanceof CallbackTask callbacks) {
-            callbacks.stop(term.thread);
-        } else if (term.thread != Thread.currentThread()) {
-            term.thread.interrupt();
-        }
-    }
-
-    /** Waits on an interrupted thread too, because its program may be about to end before the lease is released. */
-    private static void awaitEnd(Thread task, Duration limit) {
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
-        boolean isInterrupted = false;
-        while (task.isAlive() && deadlineNanos - System.nanoTime() > 0) {
-            try {
-                TimeUnit.NANOSECONDS.timedJoin(task, deadlineNanos - System.nanoTime());
-            } catch (InterruptedException interruption) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void run(Task task, Lease heldLease, long token, CompletableFuture<Void> ended) {
-        try {
-            // The lease may have expired before this thread began, and the interrupt would come after the task starts.
-            if (heldLease.isAlive()) {
-                logger.info("leads name={} token={}", name, token);
-                task.run(token);
-            }
-        } catch (InterruptedException end) {
-            logger.debug("the task was interrupted name={} token={}", name, token);
-        } catch (Throwable failure) {
-            logger.warn("the task of the leader failed name={} token={}", name, token, failure);
-        }
-        ended.complete(null);
-        // Clear the interrupt, which was meant for the task and must not abort the release of the lease.
-        var _ = Thread.interrupted();
+    private void release(Lease heldLease) {
         // Release the lease before clearing the field leading, because close() joins that thread. A second close of the
         // lease does not wait, so the process could exit with the lease alive.
         RecipeAccess.get().leave(heldLease);
@@ -285,7 +230,7 @@ public final class LeaderElection implements AutoCloseable {
      */
     @Override
     public void close() {
-        close(STOP_TIMEOUT);
+        close(RecipeSupport.STOP_TIMEOUT);
     }
 
     void close(Duration stopTimeout) {
@@ -305,16 +250,13 @@ public final class LeaderElection implements AutoCloseable {
 
     /** Only the thread of a term releases its lease, so the next leader never starts beside the task. */
     private void endTerm(Term term, Duration stopTimeout) {
-        stop(term);
-        if (term.thread == Thread.currentThread()) {
-            // The program may end now, before the task has returned and released the lease.
-            Thread exitDelay = RecipeSupport.thread(() -> awaitEnd(term.thread, EXIT_DELAY));
-            exitDelay.setDaemon(false);
-            exitDelay.start();
+        term.stop();
+        if (term.isCaller()) {
+            RecipeSupport.delayExit(term.thread);
             return;
         }
-        awaitEnd(term.thread, stopTimeout);
-        if (!term.ended.isDone()) {
+        RecipeSupport.awaitEnd(term.thread, stopTimeout);
+        if (!term.hasEnded()) {
             logger.warn("the task of a closed election still runs, so no other process leads yet name={}", name);
         }
     }

@@ -13,12 +13,17 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Constants, threads and waiting helpers shared by locks, elections and registrations. */
+/** Constants, threads and waiting helpers that the recipes share. */
 final class RecipeSupport {
     /** The default TTL of a lease: after this time without renewal, other processes take over. */
     static final Duration TTL = Duration.ofSeconds(15);
 
     static final Duration MAX_WAIT = Duration.ofDays(365);
+
+    /** How long a close waits for the tasks that it has interrupted. */
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration EXIT_DELAY = Duration.ofSeconds(2);
 
     /** Resolves the host name once, because a misconfigured machine takes seconds for it. */
     private static final class Host {
@@ -53,6 +58,29 @@ final class RecipeSupport {
     /** Tries again after a pause. */
     static void retryLater(Runnable attempt) {
         var _ = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
+    }
+
+    /** Waits on an interrupted thread too, because its program may be about to end before the lease is released. */
+    static void awaitEnd(Thread releasing, Duration limit) {
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        boolean isInterrupted = false;
+        while (releasing.isAlive() && deadlineNanos - System.nanoTime() > 0) {
+            try {
+                TimeUnit.NANOSECONDS.timedJoin(releasing, deadlineNanos - System.nanoTime());
+            } catch (InterruptedException interruption) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** For a task that closes its own recipe, and so cannot wait: its program may end before a thread has released the lease. */
+    static void delayExit(Thread releasing) {
+        Thread delay = thread(() -> awaitEnd(releasing, EXIT_DELAY));
+        delay.setDaemon(false);
+        delay.start();
     }
 
     /** Returns a token as the end of a key in a queue. The protocol has this too, but recipes may use only its constants. */
