@@ -116,9 +116,9 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
         }
     }
 
-    private static Path createDirectory() {
+    static Path createDirectory() {
         try {
-            return Files.createTempDirectory("raft-groups-");
+            return Files.createTempDirectory("raft-test-");
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot create a data directory in java.io.tmpdir", failure);
         }
@@ -214,7 +214,7 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
         }
     }
 
-    private static void delete(Path root) {
+    static void delete(Path root) {
         try (Stream<Path> files = Files.walk(root)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
