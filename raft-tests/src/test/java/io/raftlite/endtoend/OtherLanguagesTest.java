@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
 import java.io.IOException;
 import java.net.URI;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -45,7 +47,7 @@ class OtherLanguagesTest {
         Files.writeString(
                 directory.resolve("raftlock.py"), page.blocks("python").get(0));
         Files.writeString(
-                directory.resolve("raftwatch.py"), page.blocks("python").get(2));
+                directory.resolve("raftwatch.py"), page.blocks("python").get(3));
         cluster = new LocalCluster();
         client = cluster.client();
     }
@@ -72,17 +74,58 @@ class OtherLanguagesTest {
     }
 
     @Test
+    void python_takes_a_free_lock_without_a_wait_and_finds_its_holder() throws Exception {
+        try (RunningProcess python = python(cluster, """
+                from raftlock import Cluster
+                cluster = Cluster(["http://localhost:5000", "http://localhost:5001", "http://localhost:5002"])
+                name = "invoices/Ada Lovelace?+%"
+                with cluster.lock(name + "/007", wait=0):
+                    print(cluster.leader(name))
+                    with cluster.lock(name, "ann", wait=0):
+                        print(cluster.leader(name))
+                        try:
+                            with cluster.lock(name, "bob", wait=0):
+                                print("holds twice")
+                        except TimeoutError as error:
+                            print(error)
+                """)) {
+            assertThat(python.awaitExit(MINUTE)).as(python.text()).isZero();
+            assertThat(python.lines())
+                    .containsExactly("None", "ann", "invoices/Ada Lovelace?+% is held by another process");
+        }
+    }
+
+    @Test
+    void python_and_java_take_part_in_one_election() throws Exception {
+        CompletableFuture<Long> token = new CompletableFuture<>();
+        LeaderElection java = LeaderElection.withCallbacks(client, "jobs/reports", "host-7", token::complete, () -> {});
+        assertThat(token).succeedsWithin(MINUTE);
+        try (RunningProcess python = python(cluster, page.blocks("python").get(2))) {
+            await().atMost(MINUTE).until(() -> client.count("jobs/reports/").join() == 2);
+            python.awaitLine("the leader", "the leader is host-7"::equals);
+            assertThat(python.lines()).hasSize(1);
+
+            java.close();
+
+            python.awaitLine("its term", line -> line.startsWith("leads with token "));
+            assertThat(Long.parseLong(python.lines().get(1).replace("leads with token ", "")))
+                    .isGreaterThan(token.join());
+            assertThat(LeaderElection.leader(client, "jobs/reports")).contains("host-8");
+        }
+    }
+
+    @Test
     @Tag("manual")
     void python_renews_through_the_loss_of_a_node_and_notices_the_loss_of_the_majority() throws Exception {
         try (LocalCluster own = new LocalCluster();
                 RaftClient java = own.client();
                 RunningProcess python = python(own, """
                         import time
-                        from raftlock import lock
-                        nodes = ["http://localhost:5000", "http://localhost:5001", "http://localhost:5002"]
-                        with lock(nodes, "one", ttl=10) as held:
+                        from raftlock import Cluster
+                        cluster = Cluster(["http://localhost:5000", "http://localhost:5001", "http://localhost:5002"])
+                        with cluster.lock("one", ttl=10) as held:
                             try:
-                                with lock(nodes, "one", wait=1):
+                                with cluster.lock("one", wait=1):
                                     print("holds twice")
                             except TimeoutError:
                                 print("holds")
@@ -110,7 +153,7 @@ class OtherLanguagesTest {
         try (LocalCluster own = new LocalCluster();
                 RaftClient java = own.client()) {
             java.set("config/a", "1").join();
-            try (RunningProcess python = python(own, page.blocks("python").get(3))) {
+            try (RunningProcess python = python(own, page.blocks("python").get(4))) {
                 python.awaitLine("the first keys", "[('config/a', b'1')]"::equals);
 
                 java.setBytes("config/b", new byte[] {-1}).join();
