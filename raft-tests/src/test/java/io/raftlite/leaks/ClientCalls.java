@@ -18,6 +18,7 @@ import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
 import io.raftlite.client.recipes.Registration;
 import io.raftlite.client.recipes.Semaphore;
+import io.raftlite.client.recipes.WorkDivision;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -208,6 +209,7 @@ final class ClientCalls implements AutoCloseable {
             case "Lock" -> Lock.acquire(store, unique(), TTL, TTL);
             case "Permit" -> Semaphore.acquire(store, unique(), 1, TTL);
             case "LeaderElection" -> LeaderElection.withCallbacks(store, unique(), "me", token -> {}, () -> {});
+            case "WorkDivision" -> WorkDivision.withCallbacks(store, unique(), "me", 2, (_, _) -> {}, _ -> {});
             case "Registration" -> Registration.withValue(store, unique(), "me", "v");
             default -> throw new IllegalArgumentException("give ClientCalls a sample of " + type);
         };

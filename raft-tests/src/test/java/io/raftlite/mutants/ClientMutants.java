@@ -10,6 +10,7 @@ final class ClientMutants {
     private static final String TOKENS = "the tokens of a lock rise";
     private static final String EXCLUDES = "a reader and a writer exclude each other";
     private static final String QUEUES = "a queue empties when its users are gone";
+    private static final String PARTS = "a part has one owner at a time, and always gets one again";
     private static final String WATCHES = "a watch gets each change once, and caches converge";
     private static final String LEASES = "no default lease is lost while a majority works";
     private static final String TIME = "calls recover, and end by their timeout";
@@ -207,6 +208,27 @@ final class ClientMutants {
                                 "later(millis,",
                                 BOUNDED)
                         .in("1,ALL_ENDPOINTS,OUTAGE,leader,read"),
+                fault(
+                                "a part is released before its task has ended",
+                                "client/recipes/DivisionMember.java",
+                                "asked.remove(part);\n        work.terms.put(part, term);",
+                                "work.terms.put(part, term);\n        asked.put(part, new Asked(request.place, new CompletableFuture<>()));",
+                                PARTS)
+                        .in("6+parts,visit"),
+                fault(
+                                "instances with different numbers of parts work together",
+                                "client/recipes/DivisionView.java",
+                                "older.parts != parts",
+                                "older.parts == 0",
+                                PARTS)
+                        .in("6+parts,visit"),
+                fault(
+                                "an instance that has lost its lease does not join again",
+                                "client/recipes/DivisionMember.java",
+                                "onLeft.run();",
+                                "",
+                                PARTS)
+                        .in("1+parts,ALL_ENDPOINTS,CUT_CLIENT,leader,none"),
                 fault(
                         "a wait for a permit leaves its watch open if that begins late",
                         "client/recipes/Permit.java",

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,13 @@ final class RecipeSupport {
     /** Tries again after a pause. */
     static void retryLater(Runnable attempt) {
         var _ = THREADS.schedule(attempt, 1, TimeUnit.SECONDS);
+    }
+
+    /** Returns whether a write that has failed may succeed later. */
+    static boolean mayPass(Throwable failure) {
+        Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
+        return reason instanceof RaftClientException known
+                && (known.isRetryable() || known instanceof RaftClientException.OutcomeUnknown);
     }
 
     /** Waits on an interrupted thread too, because its program may be about to end before the lease is released. */

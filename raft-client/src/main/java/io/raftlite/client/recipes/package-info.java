@@ -1,5 +1,5 @@
 /**
- * Coordination recipes: distributed locks, semaphores, leader election, service discovery and cached keys.
+ * Coordination recipes: distributed locks, semaphores, leader election, divided work, service discovery and cached keys.
  *
  * <p>They are written against the public client alone, as any program could be.
  */

@@ -19,6 +19,7 @@ import io.raftlite.client.recipes.CachedKeys;
 import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
 import io.raftlite.client.recipes.Semaphore;
+import io.raftlite.client.recipes.WorkDivision;
 import io.raftlite.protocol.ErrorCodes;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -46,6 +47,7 @@ final class CallbackTable {
         return Stream.of(
                         leases(),
                         places(),
+                        divisions(),
                         watches(),
                         store(),
                         counter().map(Row::onCounter),
@@ -185,6 +187,42 @@ final class CallbackTable {
                                 t -> callback -> t.own(
                                         new LeaderElection(t.store, unique(), "me", token -> callback.run(), NEVER)))
                         .onlyAtSuccess("only a leader runs the task"));
+    }
+
+    private static Stream<Row> divisions() {
+        return Stream.of(
+                division(
+                        "WorkDivision(RaftClient,String,String,int,Task)",
+                        (store, code) -> new WorkDivision(store, unique(), "me", 1, (_, _) -> code.run())),
+                division(
+                        "WorkDivision(RaftClient,String,String,int,Task,Duration)",
+                        (store, code) -> new WorkDivision(store, unique(), "me", 1, (_, _) -> code.run(), NEVER)),
+                division(
+                        "WorkDivision.withCallbacks(RaftClient,String,String,int,Granted,IntConsumer)",
+                        (store, code) ->
+                                WorkDivision.withCallbacks(store, unique(), "me", 1, (_, _) -> code.run(), _ -> {})),
+                division(
+                        "WorkDivision.withCallbacks(RaftClient,String,String,int,Granted,IntConsumer,Duration)",
+                        (store, code) -> WorkDivision.withCallbacks(
+                                store,
+                                unique(),
+                                "me",
+                                1,
+                                (_, _) -> {
+                                    throw new IllegalStateException("ends the term");
+                                },
+                                _ -> code.run(),
+                                NEVER)));
+    }
+
+    /** An instance joins before the proxy pauses, because its constructor waits for the cluster. */
+    private static Row division(String method, BiFunction<RaftClient, Runnable, WorkDivision> join) {
+        return new Row(method, t -> {
+                    CompletableFuture<Callback> attached = new CompletableFuture<>();
+                    t.own(join.apply(t.store, () -> attached.join().run()));
+                    return attached::complete;
+                })
+                .onlyAtSuccess("only the owner of a part gets a callback");
     }
 
     /** With a node that responds, the cause of the loss is a deleted key. */

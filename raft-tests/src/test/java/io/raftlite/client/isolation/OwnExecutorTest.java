@@ -23,6 +23,7 @@ import io.raftlite.client.recipes.Permit;
 import io.raftlite.client.recipes.ReadWriteLock;
 import io.raftlite.client.recipes.Registration;
 import io.raftlite.client.recipes.Semaphore;
+import io.raftlite.client.recipes.WorkDivision;
 import io.raftlite.node.NodeException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -206,6 +208,7 @@ class OwnExecutorTest {
             case "Permit" -> Semaphore.acquire(client, unique(), 1, NEVER);
             case "Registration" -> Registration.withValue(client, unique(), "here", "up");
             case "LeaderElection" -> new LeaderElection(client, unique(), "me", token -> {});
+            case "WorkDivision" -> new WorkDivision(client, unique(), "me", 2, (_, _) -> {});
             case "ClusterStatus" -> client.admin().status();
             case "MovePlan" -> new MovePlan(List.of(), List.of());
             case "Recovery" -> new Recovery("plan", false, List.of("B"), List.of("A"), List.of(), 0, List.of());
@@ -224,7 +227,10 @@ class OwnExecutorTest {
             case "Consumer" -> (Consumer<?>) value -> {};
             case "LongConsumer" -> (LongConsumer) token -> {};
             case "Function" -> Function.identity();
-            case "Task" -> (LeaderElection.Task) token -> {};
+            case "IntConsumer" -> (IntConsumer) _ -> {};
+            case "Granted" -> (WorkDivision.Granted) (_, _) -> {};
+            case "Task" ->
+                type == WorkDivision.Task.class ? (WorkDivision.Task) (_, _) -> {} : (LeaderElection.Task) token -> {};
             default -> throw new AssertionError("add an instance of " + type + " to this test");
         };
     }

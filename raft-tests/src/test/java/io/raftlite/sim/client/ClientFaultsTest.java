@@ -105,6 +105,7 @@ class ClientFaultsTest {
         assertThat(totals)
                 .containsKeys(
                         ClientSituation.LEASE_EXPIRED_UNDER_A_HOLDER.name(),
+                        ClientSituation.PARTS_DIVIDED_EVENLY.name(),
                         ClientSituation.HOLDER_MISTAKEN_BY_A_CLOCK.name(),
                         ClientSituation.IDLE_CONNECTION_RESET_BY_A_KILLED_NODE.name(),
                         ClientSituation.UNKNOWN_WRITE_APPLIED.name(),

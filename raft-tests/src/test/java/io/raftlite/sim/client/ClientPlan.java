@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param share the probability with which a client has each activity
  * @param activities a regular expression for the activities that may be chosen, such as {@code keep}
  * @param floods whether clients also write more than their sessions carry, and meet {@link SessionFaults}
+ * @param dividesWork whether the clients also have a {@link DivisionWorkload}
  * @param hasSteadyClocks whether all clocks keep within the manual's limit, instead of meeting {@link ClockFaults}
  */
 public record ClientPlan(
@@ -31,6 +32,7 @@ public record ClientPlan(
         String activities,
         List<Strike> strikes,
         boolean floods,
+        boolean dividesWork,
         boolean hasSteadyClocks) {
 
     public ClientPlan {
@@ -84,6 +86,9 @@ public record ClientPlan(
     /** After a seed, it selects a run with {@link #floods}. */
     private static final String FLOOD = "+flood";
 
+    /** After a seed, it selects a run that {@link #dividesWork}. */
+    private static final String PARTS = "+parts";
+
     /** After a seed, it selects a run with a {@link SecondCluster}. */
     private static final String SECOND_CLUSTER = "+second";
 
@@ -96,6 +101,7 @@ public record ClientPlan(
                 .boxed()
                 .flatMap(seed -> switch (Math.floorMod(seed, 5)) {
                     case 0 -> Stream.of(seed.toString(), seed + FLOOD);
+                    case 1 -> Stream.of(seed.toString(), seed + PARTS);
                     case 2 -> Stream.of(seed.toString(), seed + SECOND_CLUSTER);
                     case 4 -> Stream.of(seed.toString(), seed + CLOCKS);
                     default -> Stream.of(seed.toString());
@@ -109,9 +115,7 @@ public record ClientPlan(
      */
     static ClientPlan parse(String plan) {
         String[] parts = plan.split(",", -1);
-        boolean floods = parts[0].contains(FLOOD);
-        long seed = Long.parseLong(
-                parts[0].replace(FLOOD, "").replace(SECOND_CLUSTER, "").replace(CLOCKS, ""));
+        long seed = Long.parseLong(parts[0].replaceFirst("\\+.*", ""));
         String activities = parts.length == 2 || parts.length == 5 ? parts[parts.length - 1] : ".*";
         return parts.length <= 2
                 ? of(seed, activities, parts[0])
@@ -121,7 +125,7 @@ public record ClientPlan(
                         ClientFault.valueOf(parts[2]),
                         parts[3].equals("leader"),
                         activities,
-                        floods);
+                        parts[0]);
     }
 
     /** Even seeds are mild, if their clocks are steady. */
@@ -149,6 +153,7 @@ public record ClientPlan(
                 activities,
                 strikes,
                 variant.contains(FLOOD),
+                variant.contains(PARTS),
                 hasSteadyClocks);
     }
 
@@ -166,7 +171,7 @@ public record ClientPlan(
 
     /** Returns a short run with one fault, in which two clients have the same activities. */
     private static ClientPlan scripted(
-            long seed, Access access, ClientFault fault, boolean hitsLeader, String activities, boolean floods) {
+            long seed, Access access, ClientFault fault, boolean hitsLeader, String activities, String variant) {
         return new ClientPlan(
                 seed,
                 fault.isMild(),
@@ -179,7 +184,8 @@ public record ClientPlan(
                 1,
                 activities,
                 List.of(new Strike(fault, hitsLeader, 18 * SECOND, 0)),
-                floods,
+                variant.contains(FLOOD),
+                variant.contains(PARTS),
                 true);
     }
 }

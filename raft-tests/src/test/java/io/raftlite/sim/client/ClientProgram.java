@@ -85,6 +85,9 @@ final class ClientProgram {
         new KeyWorkload(this).start();
         new LockWorkload(this).start();
         new WatchWorkload(this).start();
+        if (run.plan().dividesWork()) {
+            new DivisionWorkload(this).start();
+        }
     }
 
     boolean isGiven(NodeId address) {
@@ -129,8 +132,13 @@ final class ClientProgram {
     /** Runs a step once on a thread of its own, if the plan gives this program that activity. */
     void maybe(String activity, Runnable step) {
         if (random.happens(run.plan().share()) && activity.matches(run.plan().activities())) {
-            thread(activity, () -> attempt(activity, step));
+            always(activity, step);
         }
+    }
+
+    /** Runs a step once on a thread of its own. */
+    void always(String activity, Runnable step) {
+        thread(activity, () -> attempt(activity, step));
     }
 
     private void attempt(String activity, Runnable step) {
