@@ -4,6 +4,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.recipes.CachedKeys;
 import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
+import io.raftlite.client.recipes.WorkDivision;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,10 +17,11 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A service that caches its settings, runs a job at one instance, and takes a lock, with no other process. */
+/** A service that caches its settings, runs a job at one instance, divides another one among all, and takes a lock, with no other process. */
 @SpringBootApplication
 public class ReportService {
     private static final Logger logger = LoggerFactory.getLogger(ReportService.class);
+    private static final int PARTS = 64;
 
     @Bean
     CachedKeys settings(RaftClient client) {
@@ -36,15 +38,32 @@ public class ReportService {
         });
     }
 
+    @Bean
+    WorkDivision billing(RaftClient client, @Value("${raft.id:a client}") String instance) {
+        Archive archive = new Archive(client);
+        return new WorkDivision(client, "jobs/billing", instance, PARTS, (part, token) -> {
+            logger.info("bills part {} with the token {}", part, token);
+            while (archive.write(part, token, "billed by " + instance)) {
+                Thread.sleep(1_000); // interrupted when the part moves
+            }
+            logger.warn("the archive has refused part {} with the old token {}", part, token);
+        });
+    }
+
     private static String topic(CachedKeys settings) {
         return settings.get("config/topic").orElse("everything");
     }
 
     @RestController
-    record Routes(RaftClient client, CachedKeys settings) {
+    record Routes(RaftClient client, CachedKeys settings, WorkDivision billing) {
         @GetMapping("/topic")
         String currentTopic() {
             return topic(settings);
+        }
+
+        @GetMapping("/billers/{customer}")
+        String biller(@PathVariable String customer) {
+            return billing.owner(WorkDivision.partOf(customer, PARTS)).orElse("nobody at the moment");
         }
 
         @PostMapping("/invoices/{customer}")

@@ -53,6 +53,13 @@ class ReportServiceTest {
 
     @Test
     void an_invoice_releases_its_lock() {
-        assertThat(routes.invoice("ada")).startsWith("invoiced ada").isNotEqualTo(routes.invoice("ada"));
+        assertThat(routes.invoice("Ada Lovelace"))
+                .startsWith("invoiced Ada Lovelace")
+                .isNotEqualTo(routes.invoice("Ada Lovelace"));
+    }
+
+    @Test
+    void the_only_instance_bills_every_customer() {
+        await().atMost(1, MINUTES).until(() -> routes.biller("Ada Lovelace").equals("A"));
     }
 }
