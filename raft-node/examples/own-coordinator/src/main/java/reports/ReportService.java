@@ -39,7 +39,7 @@ public class ReportService {
     }
 
     @Bean
-    WorkDivision billing(RaftClient client, @Value("${raft.id:a client}") String instance) {
+    WorkDivision billing(RaftClient client, @Value("${raft.id:${HOSTNAME:a client}}") String instance) {
         Archive archive = new Archive(client);
         return new WorkDivision(client, "jobs/billing", instance, PARTS, (part, token) -> {
             logger.info("bills part {} with the token {}", part, token);

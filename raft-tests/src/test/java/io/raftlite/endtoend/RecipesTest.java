@@ -411,6 +411,48 @@ class RecipesTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void after_sigterm_each_part_is_kept_until_its_own_task_has_ended(@TempDir Path directory) throws Exception {
+        JavaPrograms programs = JavaPrograms.compile(List.of("""
+                import io.raftlite.client.*;
+                import io.raftlite.client.recipes.*;
+                import java.time.Duration;
+
+                public class Owner {
+                    public static void main(String[] nodes) throws Exception {
+                        RaftClient client = RaftClient.connect(nodes);
+                        client.closeAtExit();
+                        new WorkDivision(client, "work", "first", 2, (part, token) -> {
+                            try {
+                                System.out.println("owns " + part);
+                                Thread.sleep(Long.MAX_VALUE);
+                            } finally {
+                                if (part == 1) {
+                                    while (client.get("may-end").join().isEmpty()) {}
+                                    client.set("last-owner", WorkDivision.owner(client, "work", 1).orElse("")).join();
+                                }
+                            }
+                        }, Duration.ofDays(1));
+                        Thread.currentThread().join();
+                    }
+                }
+                """), directory);
+        try (RunningProcess owner = programs.run("Owner", cluster.address())) {
+            owner.awaitLine("its first part", "owns 0"::equals);
+            owner.awaitLine("its second part", "owns 1"::equals);
+
+            owner.signal("TERM");
+
+            await().atMost(LONG).until(() -> keysBelow("work/parts/0/") == 0);
+            assertThat(keysBelow("work/parts/1/")).isOne();
+            client.set("may-end", "").join();
+            assertThat(owner.awaitExit(LONG)).isEqualTo(143);
+            assertThat(client.get("last-owner").join()).contains("first");
+            assertThat(keysBelow("work/")).isZero();
+        }
+    }
+
     /** The job ends when the test writes a key, which it reads after its leader and its waiting writer have ended. */
     @Test
     @Tag("long")

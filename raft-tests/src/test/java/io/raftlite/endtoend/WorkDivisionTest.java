@@ -222,6 +222,24 @@ class WorkDivisionTest {
     }
 
     @Test
+    void a_part_whose_task_hangs_after_a_lost_lease_stays_with_another_instance_until_it_has_ended() {
+        Instance a = new Instance("a", 4);
+        a.awaitShare(4);
+        Instance b = new Instance("b", 4);
+        b.awaitShare(2);
+        long before = Collections.max(b.running.values());
+        CompletableFuture<Void> stop = b.block(3);
+
+        store.expireLeases(b.client);
+
+        until(() -> b.running.values().stream().anyMatch(token -> token > before));
+        until(() -> a.division.owns(3));
+        assertThat(keys("/members/").getLast().value()).isEqualTo("4 active,3 b");
+        stop.complete(null);
+        until(() -> IntStream.range(0, 4).filter(b.division::owns).count() == 2);
+    }
+
+    @Test
     void another_instance_takes_over_from_one_that_is_cut_off_with_greater_tokens() {
         Instance a = new Instance("a", 4);
         a.awaitShare(4);
@@ -297,7 +315,7 @@ class WorkDivisionTest {
     }
 
     @Test
-    void callbacks_alternate_and_a_part_that_fails_starts_again_with_a_greater_token() throws Exception {
+    void callbacks_alternate_and_a_part_that_fails_starts_again_under_the_same_lock() throws Exception {
         BlockingQueue<String> calls = new LinkedBlockingQueue<>();
         List<Long> tokens = new CopyOnWriteArrayList<>();
         WorkDivision.Granted failsOnce = (part, token) -> {
@@ -315,7 +333,66 @@ class WorkDivisionTest {
         }
 
         assertThat(calls).containsExactly("granted 0", "revoked 0", "granted 0", "revoked 0");
-        assertThat(tokens.getLast()).isGreaterThan(tokens.getFirst());
+        assertThat(tokens.getLast()).isEqualTo(tokens.getFirst());
+    }
+
+    @Test
+    void a_task_that_stops_is_not_interrupted_again() {
+        CompletableFuture<Void> stops = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        CompletableFuture<Boolean> isInterruptedAgain = new CompletableFuture<>();
+        WorkDivision.Task task = (part, _) -> {
+            starts.incrementAndGet();
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                if (part == 2) {
+                    stops.complete(null);
+                    mayEnd.join();
+                    isInterruptedAgain.complete(Thread.interrupted());
+                }
+            }
+        };
+        open.add(new WorkDivision(observer, NAME, "a", 3, task, TTL));
+        open.add(() -> mayEnd.complete(null));
+        until(() -> starts.get() == 3);
+        new Instance("b", 3);
+        assertThat(stops).succeedsWithin(WAIT);
+
+        // Each of these makes the first instance look at all of its parts again.
+        Instance c = new Instance("c", 3);
+        until(() -> WorkDivision.owner(observer, NAME, 1).equals(Optional.of("b")));
+        c.division.close();
+        observer.deletePrefix(NAME + "/parts/0/").join();
+        until(() -> WorkDivision.owner(observer, NAME, 0).isPresent());
+        mayEnd.complete(null);
+
+        assertThat(isInterruptedAgain).succeedsWithin(WAIT).isEqualTo(false);
+    }
+
+    @Test
+    void a_task_that_returns_starts_again_only_after_a_second() {
+        List<Long> startNanos = new CopyOnWriteArrayList<>();
+        open.add(new WorkDivision(observer, NAME, "a", 1, (_, _) -> startNanos.add(System.nanoTime()), TTL));
+
+        until(() -> startNanos.size() >= 3);
+
+        assertThat(Duration.ofNanos(startNanos.get(2) - startNanos.get(0)))
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void a_part_without_a_holder_has_no_owner_although_a_later_part_has_one() {
+        Instance a = new Instance("a", 2);
+        a.awaitShare(2);
+        until(() -> a.division.owner(1).isPresent());
+        a.block(0);
+
+        observer.deletePrefix(NAME + "/parts/0/").join();
+
+        until(() -> !a.division.owns(0));
+        assertThat(a.division.owner(0)).isEmpty();
+        assertThat(a.division.owner(1)).contains("a");
     }
 
     @Test

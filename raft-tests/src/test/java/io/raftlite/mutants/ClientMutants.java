@@ -210,9 +210,9 @@ final class ClientMutants {
                         .in("1,ALL_ENDPOINTS,OUTAGE,leader,read"),
                 fault(
                                 "a part is released before its task has ended",
-                                "client/recipes/DivisionMember.java",
-                                "asked.remove(part);\n        work.terms.put(part, term);",
-                                "work.terms.put(part, term);\n        asked.put(part, new Asked(request.place, new CompletableFuture<>()));",
+                                "client/recipes/OwnedPart.java",
+                                "term.stop();",
+                                "term.stop();\n            var _ = place.closeAsync();",
                                 PARTS)
                         .in("6+parts,visit"),
                 fault(

@@ -59,6 +59,18 @@ class StoreExtensionTest {
     }
 
     @Test
+    void a_client_stays_cut_off_when_another_one_is_cut_off_too() {
+        try (RaftClient first = STORE.client().timeout(Duration.ofSeconds(1)).build();
+                RaftClient second = STORE.client().build()) {
+            STORE.cutOff(first);
+
+            STORE.cutOff(second);
+
+            assertThat(first.get("x")).failsWithin(WAIT);
+        }
+    }
+
+    @Test
     void the_leases_of_one_client_expire_at_once_and_it_is_not_told() {
         Duration ttl = Duration.ofHours(1);
         try (RaftClient first = STORE.client().build();

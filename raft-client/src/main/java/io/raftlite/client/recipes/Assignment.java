@@ -3,6 +3,7 @@ package io.raftlite.client.recipes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /**
  * Decides which member of a {@link WorkDivision} should own each part.
@@ -22,11 +23,28 @@ final class Assignment {
      *
      * @param members their ids, the oldest first
      * @param holders who has the lock of each part now, if anybody; that need not be a member
+     * @param isBlocked says whether a member cannot take a part. That part goes to another one, beyond its share
      */
+    static long[] of(List<Long> members, long[] holders, BiPredicate<Long, Integer> isBlocked) {
+        long[] owners = of(members, holders);
+        for (int i = 0; i < owners.length; i++) {
+            int part = i;
+            if (isBlocked.test(owners[part], part)) {
+                owners[part] = members.contains(holders[part])
+                        ? holders[part]
+                        : members.stream()
+                                .filter(other -> !isBlocked.test(other, part))
+                                .findFirst()
+                                .orElse(NOBODY);
+            }
+        }
+        return owners;
+    }
+
     static long[] of(List<Long> members, long[] holders) {
         Map<Long, Integer> room = new LinkedHashMap<>();
-        for (long member : members) {
-            room.put(member, Math.ceilDiv(holders.length - room.size(), members.size()));
+        for (int rank = 0; rank < members.size(); rank++) {
+            room.put(members.get(rank), Math.ceilDiv(holders.length - rank, members.size()));
         }
         long[] owners = new long[holders.length];
         for (int part = 0; part < holders.length; part++) {

@@ -1,8 +1,11 @@
 package io.raftlite.client.recipes;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftlite.client.Lease;
 import io.raftlite.client.Place;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.Watch;
 import io.raftlite.client.callbacks.ProgramFuture;
@@ -13,6 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,7 +45,7 @@ final class DivisionMember {
     /**
      * What all members of one instance share.
      *
-     * @param terms the term of each part, until its task has ended. So no part runs twice in a process, also after the loss of a lease
+     * @param owned each part until its task has ended. So no part runs twice in a process, also after the loss of a lease
      */
     record Work(
             RaftClient client,
@@ -48,7 +54,7 @@ final class DivisionMember {
             int parts,
             Duration ttl,
             IntFunction<LeaderElection.Task> tasks,
-            Map<Integer, Term> terms) {}
+            Map<Integer, OwnedPart> owned) {}
 
     /** A request for the lock of a part, with the result of {@link Place#first}. */
     private record Asked(Place place, CompletableFuture<Long> token) {}
@@ -67,6 +73,7 @@ final class DivisionMember {
     // Only for the thread of this member.
     private final Map<Integer, Asked> asked = new HashMap<>();
     private long id = Assignment.NOBODY;
+    private CompletableFuture<?> announcement = CompletableFuture.completedFuture(null);
 
     /** @param onLeft runs when this member takes no more parts, for whatever reason */
     DivisionMember(Work work, Runnable onLeft) {
@@ -111,7 +118,10 @@ final class DivisionMember {
         } catch (RuntimeException | Error failure) {
             joined.completeExceptionally(failure);
             if (!isLeaving) {
-                logger.warn("has no parts name={} reason={}", work.name, failure.toString());
+                logger.warn(
+                        "has no parts name={} reason={}",
+                        work.name,
+                        failure instanceof RaftClientException ? failure.getMessage() : failure);
             }
         } finally {
             finish();
@@ -122,7 +132,7 @@ final class DivisionMember {
         var _ = wakeUps.offer(true);
     }
 
-    /** Lasts as long as the tasks, because a client that closes at exit ends the lease once this listener has returned. */
+    /** Blocks until the tasks have ended, because a client that closes at exit ends the lease once this listener has returned. */
     private void onLost() {
         leave();
         if (thread != Thread.currentThread()) {
@@ -135,7 +145,10 @@ final class DivisionMember {
         view.requireParts(work.parts, Long.MAX_VALUE);
         id = RecipeSupport.await(work.client
                         .transaction()
-                        .append(DivisionView.memberPrefix(work.name), text(/* isActive= */ true), lease)
+                        .append(
+                                DivisionView.memberPrefix(work.name),
+                                self(/* isActive= */ true).text(),
+                                lease)
                         .submit())
                 .results()
                 .getFirst()
@@ -145,45 +158,60 @@ final class DivisionMember {
         joined.complete(null);
     }
 
-    private String text(boolean isActive) {
-        return new DivisionView.Member(work.parts, isActive, work.instance).text();
+    /** A part is blocked while its task from an earlier lease has not ended. */
+    private DivisionView.Member self(boolean isActive) {
+        Set<Integer> blocked = new TreeSet<>();
+        work.owned.forEach((part, owned) -> {
+            if (owned.lease != lease) {
+                blocked.add(part);
+            }
+        });
+        return new DivisionView.Member(work.parts, isActive, blocked, work.instance);
     }
 
     /** @param seenIndex the view has at least all changes up to it */
     private void rebalance(long seenIndex) {
-        List<Long> members = view.activeMembers(work.parts);
-        if (!members.contains(id)) {
-            throw new Refused("the key of this member was deleted", ErrorCodes.LEASE_EXPIRED, "");
+        SortedMap<Long, DivisionView.Member> members = view.activeMembers(work.parts);
+        if (!members.containsKey(id)) {
+            throw new Refused(
+                    "the lease has ended, or the key of this member was deleted", ErrorCodes.LEASE_EXPIRED, "");
+        }
+        DivisionView.Member self = self(/* isActive= */ true);
+        if (announcement.isDone() && !self.equals(members.get(id))) {
+            announcement = announce(self);
         }
         new HashMap<>(asked).forEach(this::beginIfHeld);
         long[] holders = view.holders(work.parts);
-        ownTerms().forEach((part, term) -> {
-            if (term.token > seenIndex || view.hasPlace(part, term.token)) {
+        ownParts().forEach((part, owned) -> {
+            if (owned.token > seenIndex || view.hasPlace(part, owned.token)) {
                 holders[part] = id;
             } else {
                 // Somebody has deleted the lock's key.
-                release(part);
+                owned.stop();
             }
         });
-        long[] owners = Assignment.of(members, holders);
+        long[] owners = Assignment.of(
+                List.copyOf(members.keySet()),
+                holders,
+                (member, part) -> requireNonNull(members.get(member)).blocked().contains(part));
         for (int part = 0; part < work.parts; part++) {
             if (owners[part] != id) {
                 release(part);
             } else if (holders[part] == Assignment.NOBODY) {
-                // A waiter behind a holder would poll, and the watch reports the release anyway.
+                // Ask only for a free part: a waiter would poll, and the watch reports the release anyway.
                 ask(part);
             }
         }
     }
 
-    private Map<Integer, Term> ownTerms() {
-        Map<Integer, Term> own = new HashMap<>(work.terms);
-        own.values().removeIf(term -> term.lease != lease);
+    private Map<Integer, OwnedPart> ownParts() {
+        Map<Integer, OwnedPart> own = new HashMap<>(work.owned);
+        own.values().removeIf(owned -> owned.lease != lease);
         return own;
     }
 
     private void ask(int part) {
-        if (asked.size() >= MAX_ASKED || asked.containsKey(part) || work.terms.containsKey(part)) {
+        if (asked.size() >= MAX_ASKED || asked.containsKey(part) || work.owned.containsKey(part)) {
             return;
         }
         String text = new DivisionView.Holder(id, work.instance).text();
@@ -204,20 +232,19 @@ final class DivisionMember {
         if (!request.token.isDone()) {
             return;
         }
-        Term term = new Term(
+        OwnedPart owned = new OwnedPart(
                 DivisionView.lockName(work.name, part),
                 lease,
+                request.place,
                 RecipeSupport.await(request.token),
-                work.tasks.apply(part),
-                () -> onEnded(part, request.place));
+                () -> work.tasks.apply(part),
+                () -> {
+                    work.owned.remove(part);
+                    wake();
+                });
         asked.remove(part);
-        work.terms.put(part, term);
-        try {
-            term.thread.start();
-        } catch (OutOfMemoryError noThread) {
-            work.terms.remove(part);
-            throw noThread;
-        }
+        work.owned.put(part, owned);
+        owned.start();
     }
 
     private void release(int part) {
@@ -225,24 +252,9 @@ final class DivisionMember {
         if (request != null) {
             var _ = request.place.closeAsync();
         }
-        Term term = work.terms.get(part);
-        // A second interrupt would disturb the task's cleanup.
-        if (term != null && !term.isStopped()) {
-            term.stop();
-        }
-    }
-
-    private void onEnded(int part, Place place) {
-        var _ = place.closeAsync();
-        Runnable forget = () -> {
-            work.terms.remove(part);
-            wake();
-        };
-        if (work.terms.get(part) instanceof Term term && term.isStopped()) {
-            forget.run();
-        } else {
-            // A task that fails at once must not flood the cluster.
-            RecipeSupport.retryLater(forget);
+        OwnedPart owned = work.owned.get(part);
+        if (owned != null) {
+            owned.stop();
         }
     }
 
@@ -252,29 +264,28 @@ final class DivisionMember {
         for (int part = 0; part < work.parts; part++) {
             release(part);
         }
-        if (id != Assignment.NOBODY) {
-            announceLeaving();
-        }
+        announceLeaving();
         onLeft.run();
-        ownTerms().values().forEach(Term::awaitTask);
+        ownParts().values().forEach(owned -> owned.term().awaitTask());
         tasksEnded.complete(null);
         RecipeAccess.get().leave(lease);
     }
 
     /** Lets the others take each part whose task has ended, while another task still keeps the lease. */
     private void announceLeaving() {
-        if (ownTerms().values().stream().allMatch(Term::hasEnded)) {
+        if (ownParts().values().stream().allMatch(owned -> owned.term().hasEnded())) {
             return;
         }
+        var _ = announce(self(/* isActive= */ false)).whenComplete((done, failure) -> {
+            if (failure != null && RecipeSupport.mayPass(failure)) {
+                RecipeSupport.retryLater(this::announceLeaving);
+            }
+        });
+    }
+
+    private CompletableFuture<?> announce(DivisionView.Member self) {
         String key = DivisionView.memberPrefix(work.name) + RecipeSupport.number(id);
-        var _ = ProgramFuture.internal(work.client
-                        .transaction()
-                        .set(key, text(/* isActive= */ false), lease)
-                        .submit())
-                .whenComplete((done, failure) -> {
-                    if (failure != null && RecipeSupport.mayPass(failure)) {
-                        RecipeSupport.retryLater(this::announceLeaving);
-                    }
-                });
+        return ProgramFuture.internal(
+                work.client.transaction().set(key, self.text(), lease).submit());
     }
 }

@@ -4,13 +4,17 @@ import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.protocol.ErrorCodes;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The keys of a {@link WorkDivision}, as a watch has reported them. Thread-safe.
@@ -18,25 +22,34 @@ import java.util.regex.Pattern;
  * <pre>
  *   tenants/members/00000000000000000041 = 64 active host-7    the member 41, which expects 64 parts
  *   tenants/members/00000000000000000057 = 64 leaving host-8   gets no parts any more
+ *   tenants/members/00000000000000000060 = 64 active,3 host-9  cannot take part 3 at present
  *   tenants/parts/0/00000000000000000043 = 41 host-7           the lock of part 0, with the token 43
  * </pre>
  */
 final class DivisionView {
     private static final String TOKEN = "/00(\\d{18})";
     private static final Pattern MEMBER_KEY = Pattern.compile("/members" + TOKEN);
-    private static final Pattern MEMBER = Pattern.compile("(\\d{1,9}) (active|leaving) (.*)", Pattern.DOTALL);
+    private static final Pattern MEMBER =
+            Pattern.compile("(\\d{1,9}) (active|leaving)((?:,\\d{1,9})*+) (.*)", Pattern.DOTALL);
     private static final Pattern PLACE_KEY = Pattern.compile("/parts/(\\d{1,9})" + TOKEN);
     private static final Pattern HOLDER = Pattern.compile("(\\d{1,18}) (.*)", Pattern.DOTALL);
 
-    record Member(int parts, boolean isActive, String instance) {
+    record Member(int parts, boolean isActive, Set<Integer> blocked, String instance) {
         String text() {
-            return parts + (isActive ? " active " : " leaving ") + instance;
+            String numbers = blocked.stream().map(part -> "," + part).collect(Collectors.joining());
+            return parts + (isActive ? " active" : " leaving") + numbers + " " + instance;
         }
 
         private static Optional<Member> of(String text) {
             return match(MEMBER, text)
                     .map(found -> new Member(
-                            Integer.parseInt(found.group(1)), found.group(2).equals("active"), found.group(3)));
+                            Integer.parseInt(found.group(1)),
+                            found.group(2).equals("active"),
+                            Stream.of(found.group(3).split(",", -1))
+                                    .skip(1)
+                                    .map(Integer::valueOf)
+                                    .collect(Collectors.toSet()),
+                            found.group(4)));
         }
     }
 
@@ -101,12 +114,12 @@ final class DivisionView {
         }
     }
 
-    /** Returns the ids of the members that should get parts, the oldest first. */
-    List<Long> activeMembers(int parts) {
-        return members.entrySet().stream()
-                .filter(member -> member.getValue().isActive && member.getValue().parts == parts)
-                .map(Map.Entry::getKey)
-                .toList();
+    /** Returns the members that should get parts by their ids, so the oldest first. */
+    SortedMap<Long, Member> activeMembers(int parts) {
+        SortedMap<Long, Member> active = new TreeMap<>();
+        members.forEach(active::put);
+        active.values().removeIf(member -> !member.isActive || member.parts != parts);
+        return active;
     }
 
     /** Returns the member that holds the lock of each part, or {@link Assignment#NOBODY}. */

@@ -9,14 +9,13 @@ import org.slf4j.LoggerFactory;
 final class Term {
     private static final Logger logger = LoggerFactory.getLogger(Term.class);
 
-    final Lease lease;
-    final long token;
     final Thread thread;
 
+    private final Lease lease;
+    private final long token;
     private final String name;
     private final LeaderElection.Task task;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile boolean isStopped;
 
     /**
      * @param name that of the lock
@@ -51,16 +50,11 @@ final class Term {
 
     /** Asks the task to end. A task that calls this itself is not interrupted. */
     void stop() {
-        isStopped = true;
         if (task instanceof CallbackTask callbacks) {
             callbacks.stop(thread);
         } else if (!isCaller()) {
             thread.interrupt();
         }
-    }
-
-    boolean isStopped() {
-        return isStopped;
     }
 
     /** Returns whether the task has ended. Its thread may still release the lock. */

@@ -43,7 +43,7 @@ public final class WorkDivision implements AutoCloseable {
     @FunctionalInterface
     public interface Task {
         /**
-         * Works on a part until its thread is interrupted. If it returns or throws an exception before, it starts again after a second, with a new token.
+         * Works on a part until its thread is interrupted. If it returns or throws an exception before, it starts again after a second.
          *
          * @param part 0 or more, and less than the number of parts
          * @param token the fencing token, which is greater than that of every earlier owner of this part
@@ -136,7 +136,7 @@ public final class WorkDivision implements AutoCloseable {
      * Joins the other instances for work that runs on other threads, as frameworks have it. The callbacks of one part alternate, and those of
      * different parts run concurrently.
      *
-     * @param granted starts the work. If it still runs when the part must move, it is interrupted. If it throws an exception, the part starts again
+     * @param granted starts the work. If it still runs when the part must move, it is interrupted. If it throws an exception, {@code revoked} follows, and this one again after a second
      * @param revoked gets the part, and stops its work. Unless the lease is lost, the part moves only when this has returned
      */
     public static WorkDivision withCallbacks(
@@ -188,8 +188,8 @@ public final class WorkDivision implements AutoCloseable {
 
     /** Returns whether this instance certainly owns a part now, and its task is neither over nor asked to stop. Use the token where it matters. */
     public boolean owns(int part) {
-        Term term = work.terms().get(Objects.checkIndex(part, work.parts()));
-        return term != null && !term.isStopped() && !term.hasEnded() && term.isHeld();
+        OwnedPart owned = work.owned().get(Objects.checkIndex(part, work.parts()));
+        return owned != null && owned.isServed();
     }
 
     private void rejoinLater() {
@@ -213,19 +213,18 @@ public final class WorkDivision implements AutoCloseable {
      */
     @Override
     public void close() {
-        close(RecipeSupport.STOP_TIMEOUT);
-    }
-
-    void close(Duration stopTimeout) {
+        long deadlineNanos = System.nanoTime() + RecipeSupport.STOP_TIMEOUT.toNanos();
         Thread leaving = stop();
-        if (work.terms().values().stream().anyMatch(Term::isCaller)) {
+        if (work.owned().values().stream().anyMatch(owned -> owned.term().isCaller())) {
             RecipeSupport.delayExit(leaving);
             return;
         }
-        RecipeSupport.awaitEnd(leaving, stopTimeout);
-        work.terms().forEach((part, term) -> {
-            if (!term.hasEnded()) {
-                logger.warn("a task still runs after the close, and keeps its part name={} part={}", work.name(), part);
+        RecipeSupport.awaitEnd(leaving, RecipeSupport.STOP_TIMEOUT);
+        // The tasks of a lost lease may still run too.
+        work.owned().forEach((part, owned) -> {
+            RecipeSupport.awaitEnd(owned.term().thread, Duration.ofNanos(deadlineNanos - System.nanoTime()));
+            if (!owned.term().hasEnded()) {
+                logger.warn("a task still runs after the close name={} part={}", work.name(), part);
             }
         });
     }

@@ -11,8 +11,10 @@ import io.raftlite.sim.jvm.SimJvm;
 import io.raftlite.sim.jvm.SimThreads;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The instances of divided work in a program: one stays, and others come and go, some of them with another number of parts. */
@@ -73,6 +75,10 @@ final class DivisionWorkload {
     private final class Instance {
         private final int parts;
         private final Map<Integer, Running> running = new HashMap<>();
+
+        /** A task that has ended early starts again with its token. */
+        private final Set<Long> tokens = new HashSet<>();
+
         private final WorkDivision division;
 
         private record Running(long token, HolderChecker.Claim claim) {}
@@ -95,7 +101,9 @@ final class DivisionWorkload {
 
         private void begin(int part, long token) {
             String key = HolderChecker.key(queue(part), token);
-            run.holders().acquired(program, store, queue(part), token);
+            if (tokens.add(token)) {
+                run.holders().acquired(program, store, queue(part), token);
+            }
             HolderChecker.Claim claim = run.holders()
                     .claim(
                             program,
