@@ -386,7 +386,7 @@ class WorkDivisionTest {
         Instance a = new Instance("a", 2);
         a.awaitShare(2);
         until(() -> a.division.owner(1).isPresent());
-        a.block(0);
+        var _ = a.block(0);
 
         observer.deletePrefix(NAME + "/parts/0/").join();
 

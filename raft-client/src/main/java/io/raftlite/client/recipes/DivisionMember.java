@@ -15,9 +15,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -171,7 +171,7 @@ final class DivisionMember {
 
     /** @param seenIndex the view has at least all changes up to it */
     private void rebalance(long seenIndex) {
-        SortedMap<Long, DivisionView.Member> members = view.activeMembers(work.parts);
+        NavigableMap<Long, DivisionView.Member> members = view.activeMembers(work.parts);
         if (!members.containsKey(id)) {
             throw new Refused(
                     "the lease has ended, or the key of this member was deleted", ErrorCodes.LEASE_EXPIRED, "");

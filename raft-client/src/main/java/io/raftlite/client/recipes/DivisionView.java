@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
@@ -115,8 +114,8 @@ final class DivisionView {
     }
 
     /** Returns the members that should get parts by their ids, so the oldest first. */
-    SortedMap<Long, Member> activeMembers(int parts) {
-        SortedMap<Long, Member> active = new TreeMap<>();
+    NavigableMap<Long, Member> activeMembers(int parts) {
+        NavigableMap<Long, Member> active = new TreeMap<>();
         members.forEach(active::put);
         active.values().removeIf(member -> !member.isActive || member.parts != parts);
         return active;
