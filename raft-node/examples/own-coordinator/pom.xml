@@ -30,10 +30,6 @@
             <artifactId>raft-node</artifactId>
         </dependency>
         <dependency>
-            <groupId>io.raftlite</groupId>
-            <artifactId>raft-client</artifactId>
-        </dependency>
-        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-webmvc</artifactId>
         </dependency>

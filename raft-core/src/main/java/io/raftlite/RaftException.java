@@ -92,8 +92,15 @@ public abstract sealed class RaftException extends RuntimeException {
             ALREADY_SEEN
         }
 
+        /** The kinds of {@link Reason#CONFLICT}. Programs switch over the reasons, so these are no new ones. */
+        private enum Conflict {
+            OTHER,
+            BEFORE_RESTORE,
+            CONDITION_UNMET
+        }
+
         private final Reason reason;
-        private final boolean isBeforeRestore;
+        private final Conflict conflict;
 
         /** Rejects an invalid request. */
         public Rejected(String message) {
@@ -101,18 +108,28 @@ public abstract sealed class RaftException extends RuntimeException {
         }
 
         public Rejected(Reason reason, String message) {
-            this(reason, message, false);
+            this(reason, message, Conflict.OTHER);
         }
 
-        private Rejected(Reason reason, String message, boolean isBeforeRestore) {
+        private Rejected(Reason reason, String message, Conflict conflict) {
             super(message);
             this.reason = reason;
-            this.isBeforeRestore = isBeforeRestore;
+            this.conflict = conflict;
         }
 
-        /** Returns a {@link Reason#CONFLICT} for which {@link #isBeforeRestore} holds. Programs switch over the reasons, so it is no new one. */
+        /** Returns a {@link Reason#CONFLICT} for which {@link #isBeforeRestore} holds. */
         public static Rejected beforeRestore(String message) {
-            return new Rejected(Reason.CONFLICT, message, true);
+            return new Rejected(Reason.CONFLICT, message, Conflict.BEFORE_RESTORE);
+        }
+
+        /** Returns a {@link Reason#CONFLICT} for which {@link #isConditionUnmet} holds. */
+        public static Rejected conditionUnmet(String message) {
+            return new Rejected(Reason.CONFLICT, message, Conflict.CONDITION_UNMET);
+        }
+
+        /** Returns whether {@code awaitState} has reached its timeout without a result that meets the condition. You may wait again. */
+        public boolean isConditionUnmet() {
+            return conflict == Conflict.CONDITION_UNMET;
         }
 
         /**
@@ -120,7 +137,7 @@ public abstract sealed class RaftException extends RuntimeException {
          * again. Read the state to see whether the backup had its effect, and if not, send it as a new command.
          */
         public boolean isBeforeRestore() {
-            return isBeforeRestore;
+            return conflict == Conflict.BEFORE_RESTORE;
         }
 
         /** Returns the reason. */

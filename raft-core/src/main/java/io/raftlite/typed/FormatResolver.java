@@ -10,9 +10,11 @@ import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the format of a type. */
@@ -28,6 +30,7 @@ final class FormatResolver {
     private final EncodingPurpose purpose;
     private final Map<Class<?>, Adapter<?, ?>> adapters = new HashMap<>();
     private final List<ProgramType> programTypes = new ArrayList<>();
+    private final Set<String> withSince = new HashSet<>();
     private Newest newest = new Newest(0, "");
 
     /** The highest {@link Since} in a type, and what has it. The version is 0 if there is none. */
@@ -50,6 +53,11 @@ final class FormatResolver {
         return newest;
     }
 
+    /** Returns the names of what has a {@link Since}, such as {@code Book.rate}. */
+    Set<String> withSince() {
+        return withSince;
+    }
+
     /** Returns the records and adapted classes that were resolved, each after its parts. */
     List<ProgramType> programTypes() {
         return programTypes;
@@ -64,6 +72,7 @@ final class FormatResolver {
         if (since.value() < 1) {
             throw new IllegalArgumentException(name + " has @Since(" + since.value() + "), but versions begin with 1");
         }
+        withSince.add(name);
         if (since.value() > newest.version) {
             newest = new Newest(since.value(), name);
         }

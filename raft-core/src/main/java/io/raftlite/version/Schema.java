@@ -22,6 +22,7 @@ public record Schema(Kind kind, String name, List<Part> parts) {
     public static final Schema NONE = new Schema(Kind.CHOICE, "", List.of());
 
     private static final String COMMAND = "the command";
+    private static final String RESULT = "the result";
     private static final String STATE = "the state";
     private static final Set<String> BIG_NUMBERS = Set.of("BigInteger", "BigDecimal");
 
@@ -66,14 +67,17 @@ public record Schema(Kind kind, String name, List<Part> parts) {
     /** Returns the schema of a typed machine. */
     public static Schema ofMachine(Schema command, Schema result, Schema state) {
         return new Schema(
-                Kind.CHOICE,
-                "",
-                List.of(new Part(COMMAND, command), new Part("the result", result), new Part(STATE, state)));
+                Kind.CHOICE, "", List.of(new Part(COMMAND, command), new Part(RESULT, result), new Part(STATE, state)));
     }
 
     /** Returns the type of a machine's commands; {@link #NONE} for a machine on bytes. */
     public Schema commandType() {
         return typeOf(COMMAND);
+    }
+
+    /** Returns the type of a machine's results. */
+    public Schema resultType() {
+        return typeOf(RESULT);
     }
 
     Schema stateType() {
@@ -140,7 +144,26 @@ public record Schema(Kind kind, String name, List<Part> parts) {
         return true;
     }
 
-    List<String> partNames() {
+    /** Returns the type of the elements of a collection, or of the content of an {@code Optional}. */
+    public Schema element() {
+        return parts.getFirst().type;
+    }
+
+    /** Returns a record of a sealed interface, or throws an {@link IllegalArgumentException}. */
+    public Schema alternative(String record) {
+        if (!partNames().contains(record)) {
+            throw new IllegalArgumentException("there is no " + name + " '" + record + "'");
+        }
+        return typeOf(record);
+    }
+
+    /** Returns whether this is a number that is stored as text. */
+    public boolean isBigNumber() {
+        return kind == Kind.TEXT && BIG_NUMBERS.contains(name);
+    }
+
+    /** Returns the names of the components or alternatives. */
+    public List<String> partNames() {
         return parts.stream().map(Part::name).toList();
     }
 

@@ -15,8 +15,6 @@ public final class ValueFormatter {
     /** The longest description of a command in a line of the log output. */
     public static final int MAX_LOGGED_CHARS = 200;
 
-    private static final int CODEC_FORMAT = 1;
-
     /**
      * Describes the values of the types that have a text of their own.
      *
@@ -53,7 +51,7 @@ public final class ValueFormatter {
     }
 
     private Optional<String> format(Schema type) {
-        if (in.get() != CODEC_FORMAT) {
+        if (in.get() != ValueBytes.FORMAT) {
             return Optional.empty();
         }
         value(type);
@@ -79,61 +77,36 @@ public final class ValueFormatter {
         }
         List<Schema.Part> parts = type.parts();
         switch (type.kind()) {
-            case BINARY -> text.append(binary(type.name()));
+            case BINARY -> {
+                Object value = ValueBytes.binary(type, in);
+                text.append(value instanceof ByteBuffer bytes ? "(" + bytes.remaining() + " bytes)" : value);
+            }
             case TEXT, ENUM -> text.append(type.name().equals("String") ? '"' + string() + '"' : string());
             case OPTIONAL -> {
                 if (in.get() == 0) {
                     text.append("empty");
                 } else {
-                    value(parts.get(0).type());
+                    value(type.element());
                 }
             }
-            case LIST, SET -> elements('[', parts.get(0).type(), ']');
-            case MAP -> elements('{', parts.get(0).type(), '}');
+            case LIST, SET -> elements('[', type.element(), ']');
+            case MAP -> elements('{', type.element(), '}');
             case ENTRY -> {
                 value(parts.get(0).type());
                 text.append('=');
                 value(parts.get(1).type());
             }
             case RECORD -> components(type);
-            case CHOICE -> {
-                String name = string();
-                value(parts.stream()
-                        .filter(part -> part.name().equals(name))
-                        .findFirst()
-                        .orElseThrow(IllegalArgumentException::new)
-                        .type());
-            }
+            case CHOICE -> value(type.alternative(string()));
         }
     }
 
-    private Object binary(String type) {
-        return switch (type) {
-            case "Long" -> in.getLong();
-            case "Integer" -> in.getInt();
-            case "Short" -> in.getShort();
-            case "Byte" -> in.get();
-            case "Character" -> in.getChar();
-            case "Double" -> in.getDouble();
-            case "Float" -> in.getFloat();
-            case "Boolean" -> in.get() != 0;
-            default -> "(" + bytes().remaining() + " bytes)";
-        };
-    }
-
     private String string() {
-        ByteBuffer bytes = bytes();
+        ByteBuffer bytes = ValueBytes.bytes(in);
         // A character has at most four bytes, so a text that is cut here is cut again at the limit.
         return StandardCharsets.UTF_8
                 .decode(bytes.limit((int) Math.min(bytes.limit(), 4L * maxChars + 4)))
                 .toString();
-    }
-
-    private ByteBuffer bytes() {
-        int length = in.getInt();
-        ByteBuffer bytes = in.slice().limit(length);
-        in.position(in.position() + length);
-        return bytes;
     }
 
     private void elements(char open, Schema element, char close) {

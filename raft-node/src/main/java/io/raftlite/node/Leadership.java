@@ -79,6 +79,12 @@ public final class Leadership {
         return TypedMachineCalls.of(to, command, this::submit);
     }
 
+    /** Like {@link #submit(TypedMachine, Object)}, with an idempotency key. */
+    public <C, R> CompletableFuture<R> submit(TypedMachine<C, R, ?> to, C command, String idempotencyKey) {
+        Origin key = new Origin.Keyed(idempotencyKey);
+        return TypedMachineCalls.of(to, command, bytes -> submitIf(() -> true, bytes, key));
+    }
+
     /**
      * Submits a command like {@link #submit(ByteBuffer)}, if {@code condition} holds immediately before it enters the log: after
      * everything that {@code validate} has accepted, and before all later commands. If not, nothing is done, and the

@@ -9,6 +9,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.RaftException;
 import io.raftlite.client.Answer;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.backup.NodeStateMachine;
@@ -16,6 +17,9 @@ import io.raftlite.node.port.WaitBudget;
 import io.raftlite.node.route.AccessRights;
 import io.raftlite.node.route.TokenRole;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.ResultTag;
+import io.raftlite.protocol.StreamFrames;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.StateMachine;
@@ -24,6 +28,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -146,12 +153,22 @@ class WaitingTest {
     }
 
     @Test
-    void the_timeout_gives_the_latest_result() throws Exception {
-        AtomicInteger runs = new AtomicInteger();
+    void a_condition_that_is_not_met_fails_at_the_timeout() throws Exception {
+        RaftNode node = alone(new Sum());
+        RaftClient client = closing(RaftClient.connect(List.of(node.config().advertise())));
 
-        int last = done(alone(new Sum()).awaitState(runs::incrementAndGet, run -> false, Duration.ofMillis(50)));
-
-        assertThat(runs).hasValue(last);
+        for (Duration timeout : List.of(Duration.ZERO, Duration.ofMillis(50))) {
+            assertThatThrownBy(() -> done(node.awaitState(() -> 0, paid -> paid >= 100, timeout)))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            RaftException.Rejected.class,
+                            unmet -> assertThat(unmet.isConditionUnmet()).isTrue());
+            assertThatThrownBy(() -> done(client.awaitState(QUERY, _ -> false, timeout)))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            RaftClientException.Unavailable.class,
+                            unmet -> assertThat(unmet.code()).isEqualTo("condition-unmet"));
+        }
     }
 
     @Test
@@ -219,6 +236,21 @@ class WaitingTest {
     }
 
     @Test
+    void a_client_polls_a_node_that_has_too_many_waiters() throws Exception {
+        RaftNode node = alone(new Sum());
+        ByteBudget.Share all = node.group().engine().budgets().waiters().open();
+        all.charge(all.maxBytes());
+        RaftClient client = closing(RaftClient.builder()
+                .endpoints(List.of(node.config().advertise()))
+                .timeout(Duration.ofHours(1))
+                .build());
+        AtomicInteger results = new AtomicInteger();
+
+        assertThat(client.awaitState(QUERY, _ -> results.incrementAndGet() == 3, Duration.ofHours(1)))
+                .succeedsWithin(LIMIT);
+    }
+
+    @Test
     @Tag("jvm")
     void waiters_leave_connections_for_other_requests() throws Exception {
         RaftNode node = alone(new Sum());
@@ -229,6 +261,16 @@ class WaitingTest {
 
         assertThat(response(query(node, "index=1&wait=10ms")))
                 .startsWith("HTTP/1.1 503")
+                .contains("overloaded");
+        HttpRequest disguised = HttpRequest.newBuilder(
+                        node.config().advertise().resolve("/api/v1/machine/read?index=1&wait=10ms"))
+                .header("Accept", StreamFrames.PROTOCOL)
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        assertThat(closing(HttpClient.newHttpClient())
+                        .send(disguised, HttpResponse.BodyHandlers.ofString())
+                        .body())
                 .contains("overloaded");
         assertThat(response(query(node, "index=0"))).startsWith("HTTP/1.1 200");
     }
@@ -389,6 +431,30 @@ class WaitingTest {
         cluster.cutOff(leader.status().self().value());
 
         assertThat(response(socket)).contains("no-leader");
+    }
+
+    @Test
+    @Tag("long")
+    void a_member_without_a_quorum_does_not_confirm_that_a_result_is_unchanged() throws Exception {
+        EmbeddedCluster cluster = closing(new EmbeddedCluster());
+        RaftNode follower = member(cluster, false);
+        Applied last = done(follower.read(QUERY));
+        cluster.nodes().values().stream().filter(node -> !node.equals(follower)).forEach(RaftNode::close);
+        await().atMost(LIMIT).until(() -> !follower.served().obstacle().isEmpty());
+        URI poll = URI.create("http://localhost:" + follower.config().port() + "/api/v1/machine/read?wait=1ms&unless="
+                + ResultTag.of(last.result()));
+        byte[] frame = CommandFrames.withMinIndex(CommandFrames.command(QUERY), last.index());
+
+        HttpResponse<String> response = closing(HttpClient.newHttpClient())
+                .send(
+                        HttpRequest.newBuilder(poll)
+                                .version(HttpClient.Version.HTTP_1_1)
+                                .header("Content-Type", CommandFrames.CONTENT_TYPE)
+                                .POST(HttpRequest.BodyPublishers.ofByteArray(frame))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+
+        assertThat(response.body()).contains("no-leader");
     }
 
     @Tag("long")

@@ -11,6 +11,7 @@ import io.raftlite.driver.MemberStorage;
 import io.raftlite.driver.MemberTransport;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.driver.Scheduler;
+import io.raftlite.replica.Consistency;
 import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.StateMachine;
@@ -62,6 +63,7 @@ final class DriverScenario implements Scheduler {
         fault.arm();
         ReplicaDriver member = members.get("D");
         member.onLeaderChange(now -> fault.at("ReplicaDriver.onLeaderChange"));
+        member.onChange(now -> fault.at("ReplicaDriver.onChange"));
         pass(6);
         step("a read at the follower", () -> member.read(Counter.bytes(0)));
         step("the transfer", () -> leader.transferLeadership(NodeId.of("D")));
@@ -88,7 +90,8 @@ final class DriverScenario implements Scheduler {
                         result)));
         step(
                 "an inspection",
-                () -> member.call((replica, result) -> replica.inspect(() -> fault.at("Replica.inspect"), result)));
+                () -> member.call((replica, result) ->
+                        replica.inspect(() -> fault.at("Replica.inspect"), Consistency.LINEARIZABLE, result)));
         member.report(replica -> fault.at("ReplicaDriver.report"));
         step("the last command", () -> member.submit(Counter.bytes(1)));
         step("the stop", member::stop);

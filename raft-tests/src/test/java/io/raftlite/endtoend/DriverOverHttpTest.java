@@ -308,7 +308,8 @@ class DriverOverHttpTest {
 
         // A former leader may have been cut off with a bar that was never committed.
         old.receive(new Message.PreVoteRequest(ofLeader, 2, new EntryId(20, 1)));
-        old.call((replica, result) -> replica.inspect(() -> {}, result)).get(1, MINUTES);
+        old.call((replica, result) -> replica.inspect(() -> {}, Consistency.LINEARIZABLE, result))
+                .get(1, MINUTES);
         assertThat(old.outdated()).isEmpty();
 
         old.receive(new Message.Heartbeat(ofLeader, 2, 19, 0));

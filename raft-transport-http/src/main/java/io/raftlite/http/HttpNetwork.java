@@ -52,8 +52,10 @@ final class HttpNetwork implements Network, AutoCloseable {
     /** @param name the name of the node */
     HttpNetwork(String name, Timeouts timeouts, Security security) {
         this.name = name;
-        Dispatcher dispatcher = PlainHttp.dispatcher("raft-http-" + name, Integer.MAX_VALUE);
-        this.threads = dispatcher.executorService();
+        this.threads = PlainHttp.threads("raft-http-" + name);
+        Dispatcher dispatcher = new Dispatcher(threads);
+        dispatcher.setMaxRequests(Integer.MAX_VALUE);
+        dispatcher.setMaxRequestsPerHost(Integer.MAX_VALUE);
         this.http = security.client()
                 .dispatcher(dispatcher)
                 // Otherwise most connections of a burst of calls would be closed, and opened again for the next.

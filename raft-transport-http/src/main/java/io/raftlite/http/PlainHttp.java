@@ -15,7 +15,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
-import okhttp3.Dispatcher;
 import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
@@ -72,14 +71,6 @@ public final class PlainHttp {
     private static Response withoutDelay(Interceptor.Chain chain) throws IOException {
         Objects.requireNonNull(chain.connection()).socket().setTcpNoDelay(true);
         return chain.proceed(chain.request());
-    }
-
-    /** Creates a dispatcher for independent calls. Its threads are created on demand; beyond {@code maxInFlight} calls wait. */
-    public static Dispatcher dispatcher(String threads, int maxInFlight) {
-        Dispatcher dispatcher = new Dispatcher(threads(threads));
-        dispatcher.setMaxRequests(maxInFlight);
-        dispatcher.setMaxRequestsPerHost(maxInFlight);
-        return dispatcher;
     }
 
     /** Returns threads for tasks that block: each begins at once, and a thread ends when it was idle for ten seconds. */

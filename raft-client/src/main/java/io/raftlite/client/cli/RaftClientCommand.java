@@ -81,6 +81,7 @@ final class RaftClientCommand implements Callable<Integer> {
         SUBCOMMANDS.put("context", ContextCommand::new);
         SUBCOMMANDS.put("lock", LockCommand::new);
         SUBCOMMANDS.put("elect", ElectCommand::new);
+        SUBCOMMANDS.put("machine", MachineCommand::new);
         SUBCOMMANDS.put(CompletionCommand.NAME, CompletionCommand::new);
         SUBCOMMANDS.put("help", HelpCommand::new);
     }
@@ -227,7 +228,7 @@ final class RaftClientCommand implements Callable<Integer> {
                 "Commands for keys and locks";
             case "status", "leader", "health", "doctor", "usage", "logs", "bench", "check" ->
                 "Commands that examine the cluster";
-            case "context", CompletionCommand.NAME, "help" -> "Other commands";
+            case "machine", "context", CompletionCommand.NAME, "help" -> "Other commands";
             case "--endpoints", "--only-endpoints", "--context", "--group", "--timeout" ->
                 "Options that choose the cluster";
             case "--tls-ca", "--tls-cert", "--tls-key", "--tls-key-password-file", "--token-file" ->

@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the frames that a node of 1.10 does not know: a transaction with an idempotency key, a read that waits for an index, and a query for a
- * lock. Once a node of a group has refused one, all nodes of that group get the replacements for a minute. Thread-safe.
+ * Replaces the frames that a node of 1.10 does not know: a transaction with an idempotency key, a read that waits for an index or for another result, and a
+ * query for a lock. Once a node of a group has refused one, all nodes of that group get the replacements for a minute. Thread-safe.
  *
  * <p>A replacement has the key of its frame, so the attempts of one write may use either.
  */
@@ -108,7 +108,10 @@ public final class OlderNodes {
             case KEY, PLAIN ->
                 frame.minIndex() == 0
                         ? Optional.empty()
-                        : Optional.of(sender -> readAfterIndex(frame, options, sender));
+                        : Optional.of(sender -> options.waitMillis() > 0
+                                ? sender.send(ClientRequest.queryAfterChange(
+                                        frame.bytes(), frame.minIndex(), Duration.ofMillis(options.waitMillis())))
+                                : readAfterIndex(frame, options, sender));
         };
     }
 

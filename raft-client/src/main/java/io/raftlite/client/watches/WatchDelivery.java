@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.Watch;
+import io.raftlite.client.callbacks.Callbacks;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.text.ClientCodes;
@@ -61,7 +62,14 @@ public final class WatchDelivery {
         }
     }
 
-    private final WatchFeed feed;
+    /** Where the updates come from. */
+    interface Feed {
+        Callbacks callbacks();
+
+        void remove(WatchDelivery watch);
+    }
+
+    private final Feed feed;
     private final long maxMergedBytes;
     private final Consumer<KeyChange> listener;
     private final CompletableFuture<WatchDelivery> begun = new CompletableFuture<>();
@@ -87,12 +95,12 @@ public final class WatchDelivery {
     private WatchPosition position = new WatchPosition(0, new KnownIncarnation());
     private long confirmedNanos = System.nanoTime();
 
-    WatchDelivery(WatchFeed feed, Consumer<KeyChange> listener) {
+    WatchDelivery(Feed feed, Consumer<KeyChange> listener) {
         this(feed, listener, Runtime.getRuntime().maxMemory() / 4);
     }
 
     /** @param maxMergedBytes the watch fails if even the last pending changes of the keys need more */
-    WatchDelivery(WatchFeed feed, Consumer<KeyChange> listener, long maxMergedBytes) {
+    WatchDelivery(Feed feed, Consumer<KeyChange> listener, long maxMergedBytes) {
         this.maxMergedBytes = maxMergedBytes;
         this.limitBytes = mergeBytes();
         this.feed = feed;
@@ -109,7 +117,7 @@ public final class WatchDelivery {
         return initialCallNanos.isPresent() && System.nanoTime() - initialCallNanos.getAsLong() >= time.toNanos();
     }
 
-    WatchFeed feed() {
+    Feed feed() {
         return feed;
     }
 

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>Its stream must not wait while it reads the keys, so events and failures wait in an inbox. If that is full, the feed leaves the stream, and
  * later resumes from the history. One thread at a time takes from the inbox, so the other fields need no lock.
  */
-final class WatchFeed {
+final class WatchFeed implements WatchDelivery.Feed {
     private static final Logger logger = LoggerFactory.getLogger(WatchFeed.class);
 
     private static final int MAX_INBOX_CHARACTERS = 1 << 20;
@@ -146,11 +146,13 @@ final class WatchFeed {
         return true;
     }
 
-    Callbacks callbacks() {
+    @Override
+    public Callbacks callbacks() {
         return cluster.callbacks();
     }
 
-    void remove(WatchDelivery watch) {
+    @Override
+    public void remove(WatchDelivery watch) {
         synchronized (watches) {
             watches.remove(watch);
             if (watches.isEmpty()) {

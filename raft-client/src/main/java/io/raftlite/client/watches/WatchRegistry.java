@@ -25,6 +25,8 @@ public final class WatchRegistry {
     /** Bounds what one client can make its node keep and compare. */
     private static final int MAX_FEEDS = 500;
 
+    private record Added(WatchFeed feed, WatchDelivery watch) {}
+
     private final ClientContext cluster;
     private final WatchStreams streams;
     private final Runnable findGroup;
@@ -66,11 +68,11 @@ public final class WatchRegistry {
         Objects.requireNonNull(listener, "listener");
         cluster.requireOpen();
         findGroup.run();
-        WatchDelivery watch = add(range, after, listener);
+        Added added = add(range, after, listener);
+        WatchDelivery watch = added.watch;
         try {
-            if (!ClientFutures.await(
-                    Timer.OF_CLIENTS.within(cluster.timeout(), watch.feed().responded(), false))) {
-                throw watch.feed().reason();
+            if (!ClientFutures.await(Timer.OF_CLIENTS.within(cluster.timeout(), added.feed.responded(), false))) {
+                throw added.feed.reason();
             }
             // The initial read takes as long as the keys and the listener need. Each request has its own timeout.
             warnIfBlocked(watch);
@@ -96,12 +98,12 @@ public final class WatchRegistry {
         }
     }
 
-    private synchronized WatchDelivery add(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
+    private synchronized Added add(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
         WatchFeed known = after.index() == WatchFeed.NOW ? shared.get(range) : null;
         if (known != null) {
             WatchDelivery watch = new WatchDelivery(known, listener);
             if (known.add(watch)) {
-                return watch;
+                return new Added(known, watch);
             }
         }
         feeds.removeIf(WatchFeed::isClosed);
@@ -120,6 +122,6 @@ public final class WatchRegistry {
         WatchDelivery watch = new WatchDelivery(feed, listener);
         feed.add(watch);
         feed.post(WatchFeed::subscribe);
-        return watch;
+        return new Added(feed, watch);
     }
 }

@@ -117,7 +117,7 @@ class WatchStreamTest {
 
     @Test
     void a_feed_that_fails_at_an_event_skips_none_and_resumes_before_it() {
-        ofA.feed().post(feed -> {
+        ((WatchFeed) ofA.feed()).post(feed -> {
             feed.offer(new WatchFeed.Event(9, List.of(), "", 0));
             throw new IllegalStateException("the event with the index 8 is not readable");
         });

@@ -31,12 +31,16 @@ public final class StateWaiters {
     /** The heap of a waiter without its query: futures, callbacks and a timer. */
     private static final int WAITER_BYTES = 1 << 10;
 
+    /** After each round of wakeups, the next one waits this long for each waiter. So a member runs 2,000 waiting queries a second at most. */
+    private static final Duration PAUSE_PER_WAITER = Duration.ofNanos(500_000);
+
     private final ServedNode node;
     private final ByteBudget memory;
     private final LongSupplier changedIndex;
     private final Supplier<CompletableFuture<Applied>> readBarrier;
     private final SerialTask release;
     private final AtomicBoolean isProbing = new AtomicBoolean();
+    private volatile boolean isPausing;
 
     /** The index after which each waiter expects a change. */
     @SuppressWarnings("UndefinedEquals") // A future is equal only to itself.
@@ -65,21 +69,17 @@ public final class StateWaiters {
         node.onceServed(release::wake);
     }
 
-    /** Takes the memory of one waiter of this group; see {@link #reserve(ByteBudget.Share, int)}. */
-    public ByteBudget.Share reserve(String client, int queryBytes) {
-        return reserve(memory.open(client), queryBytes);
-    }
-
     /**
      * Takes the memory of one waiter, until the returned share is closed.
      *
      * @throws RaftException if the query is too large, or the node, the group or the client has too many waiters
      */
-    public static ByteBudget.Share reserve(ByteBudget.Share share, int queryBytes) {
+    public ByteBudget.Share reserve(String client, int queryBytes) {
         if (queryBytes > ConditionWait.MAX_QUERY_BYTES) {
             throw new RaftException.Rejected(
                     RaftException.Rejected.Reason.TOO_LARGE, ConditionWait.tooLarge(queryBytes));
         }
+        ByteBudget.Share share = memory.open(client);
         if (!share.take((long) WAITER_BYTES + queryBytes)) {
             throw new RaftException.Overloaded(
                     "too many queries wait at this node; try another node, or give this one a larger heap");
@@ -98,10 +98,15 @@ public final class StateWaiters {
         var _ = change.whenComplete((hasChanged, canceled) -> waiting.remove(change));
         // The waiter is added first, so a concurrent change is seen either here or by onChange.
         if (changedIndex.getAsLong() > index || node.isStopping()) {
-            change.complete(!node.isStopping());
-            return change;
+            release.wake();
         }
         return Timer.OF_NODES.completeAfter(wait, change, () -> false, node.background());
+    }
+
+    /** Returns up to which index the state is known to be that of {@code index}: entries such as a new leader's change nothing. */
+    long unchangedUpTo(long index) {
+        long applied = node.status().appliedIndex();
+        return changedIndex.getAsLong() > index ? index : Math.max(index, applied);
     }
 
     /** Releases a waiter unless this member merely lags: an index of a replaced cluster may never be reached. */
@@ -115,7 +120,7 @@ public final class StateWaiters {
 
     /** Wakes the waiters on another thread. The applier calls it after it has raised the changed index. */
     public void onChange() {
-        if (!waiting.isEmpty()) {
+        if (!isPausing && !waiting.isEmpty()) {
             release.wake();
         }
     }
@@ -126,11 +131,24 @@ public final class StateWaiters {
     }
 
     private void releaseDue() {
-        boolean isStopping = node.isStopping();
-        releaseBelow(isStopping ? Long.MAX_VALUE : changedIndex.getAsLong(), !isStopping);
+        if (node.isStopping()) {
+            releaseBelow(Long.MAX_VALUE, false);
+        } else if (!isPausing) {
+            pause(releaseBelow(changedIndex.getAsLong(), true));
+        }
     }
 
-    private void releaseBelow(long index, boolean hasChanged) {
+    private void pause(int woken) {
+        if (woken > 0) {
+            isPausing = true;
+            Timer.OF_NODES.after(PAUSE_PER_WAITER.multipliedBy(woken).toNanos(), () -> {
+                isPausing = false;
+                release.wake();
+            });
+        }
+    }
+
+    private int releaseBelow(long index, boolean hasChanged) {
         List<CompletableFuture<Boolean>> due = new ArrayList<>();
         waiting.forEach((change, after) -> {
             if (after < index) {
@@ -138,6 +156,7 @@ public final class StateWaiters {
             }
         });
         due.forEach(change -> change.complete(hasChanged));
+        return due.size();
     }
 
     private boolean mayBeCutOff() {

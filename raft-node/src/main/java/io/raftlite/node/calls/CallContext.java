@@ -15,11 +15,6 @@ import java.util.concurrent.CompletableFuture;
 public interface CallContext {
     Status status();
 
-    /** Returns the leader that a call reports at its timeout. With none, a call that was never sent fails with {@code NotLeader}. */
-    default NodeId reportedLeader() {
-        return status().leader();
-    }
-
     /** Returns false if this node knows no leader, and has no reason to expect one soon. */
     default boolean expectsLeader() {
         return true;

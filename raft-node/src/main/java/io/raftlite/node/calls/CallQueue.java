@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +90,7 @@ final class CallQueue implements AutoCloseable {
     }
 
     /** @param isOnce whether this queue numbers the command, so that it is applied once */
-    CompletableFuture<Applied> call(Call call, boolean isOnce) {
+    CompletableFuture<Applied> call(Call call, boolean isOnce, Consumer<PendingCall> onOpen) {
         PendingCall pending;
         boolean isDirect;
         synchronized (this) {
@@ -98,6 +99,7 @@ final class CallQueue implements AutoCloseable {
                 return CompletableFuture.failedFuture(refusal.get());
             }
             pending = open(call, isOnce, PendingCall.AFTER_NONE, completer.newFuture());
+            onOpen.accept(pending);
             Status status = context.status();
             isDirect = waiting.isEmpty()
                     && !isExecutingLocally
@@ -359,7 +361,9 @@ final class CallQueue implements AutoCloseable {
                     pending.extend(now + timeout.limit.toNanos());
                     // The client decides whether to retry at an overloaded leader.
                     boolean isOver = cause instanceof RaftException.Overloaded || pending.deadlineNanos() - now <= 0;
-                    reason = isOver ? explained(pending.timedOut(true, context.reportedLeader())) : null;
+                    reason = isOver
+                            ? explained(pending.timedOut(true, context.status().leader()))
+                            : null;
                 }
                 if (reason == null) {
                     failed = attempt.leader;
@@ -421,7 +425,8 @@ final class CallQueue implements AutoCloseable {
                     if (left > 0) {
                         leftNanos = Math.min(leftNanos, left);
                     } else {
-                        RaftException reason = explained(pending.timedOut(end(pending), context.reportedLeader()));
+                        RaftException reason = explained(
+                                pending.timedOut(end(pending), context.status().leader()));
                         completions.add(() -> completer.complete(pending.result(), null, reason));
                     }
                 }

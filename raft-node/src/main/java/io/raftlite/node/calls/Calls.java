@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -58,7 +59,7 @@ public final class Calls implements AutoCloseable {
         others = new CallQueue(QueueKind.UNBATCHED, context, timeout, completer, Calls::noSession);
         reads = new CallQueue(QueueKind.READS, context, timeout, completer, Calls::noSession);
         Supplier<CompletableFuture<Applied>> register =
-                () -> registrations.call(new Call.Register(SessionOwners.PROGRAM), false);
+                () -> registrations.call(new Call.Register(SessionOwners.PROGRAM), false, _ -> {});
         commands = new CallQueue[kind.equals(QueueKind.ORDERED) ? QUEUES : 1];
         Arrays.setAll(commands, _ -> new CallQueue(kind, context, timeout, completer, register));
     }
@@ -123,6 +124,18 @@ public final class Calls implements AutoCloseable {
         return submit(command, ANONYMOUS, true);
     }
 
+    /**
+     * Like {@link #submit(ByteBuffer)}, for a caller that can repeat the command at another member.
+     *
+     * @param onQueued gets what returns the command's origin after a failure. That is anonymous if the command has no number, and so was not applied
+     */
+    public CompletableFuture<Applied> submitNumbered(ByteBuffer command, Consumer<Supplier<Origin>> onQueued) {
+        Call call = new Call.Submit(command, ANONYMOUS);
+        return context.refusal(command)
+                .map(CompletableFuture::<Applied>failedFuture)
+                .orElseGet(() -> queue().call(call, true, pending -> onQueued.accept(pending::origin)));
+    }
+
     /** Submits a command with a number or a key of the caller; without one, it is applied at most once. */
     public CompletableFuture<Applied> submit(ByteBuffer command, Origin origin) {
         return submit(command, origin, false);
@@ -153,7 +166,7 @@ public final class Calls implements AutoCloseable {
     }
 
     private CompletableFuture<Applied> call(CallQueue queue, Call call, boolean isOnce) {
-        return isLocalOnly ? completer.relay(context.execute(call)) : queue.call(call, isOnce);
+        return isLocalOnly ? completer.relay(context.execute(call)) : queue.call(call, isOnce, _ -> {});
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {

@@ -98,6 +98,11 @@ final class PendingCall {
         return session;
     }
 
+    /** Returns the number of this command, if it has one. Once the call is over, any thread may ask. */
+    Origin origin() {
+        return session == null ? new Origin.Anonymous() : ((Call.Submit) call).origin();
+    }
+
     /** Returns whether this command still needs a sequence number. */
     boolean needsNumber() {
         return isOnce && session == null;

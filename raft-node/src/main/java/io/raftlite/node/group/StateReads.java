@@ -1,6 +1,5 @@
 package io.raftlite.node.group;
 
-import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.common.ConditionWait;
 import io.raftlite.common.Timer;
@@ -65,8 +64,8 @@ public final class StateReads {
         return waiters.get();
     }
 
-    public <T> CompletableFuture<T> read(LongFunction<T> query) {
-        return TypedMachineCalls.of(run(query, Consistency.LINEARIZABLE), Found::value);
+    public <T> CompletableFuture<T> read(LongFunction<T> query, Consistency consistency) {
+        return TypedMachineCalls.of(run(query, consistency), Found::value);
     }
 
     @SuppressWarnings("NullAway") // The value is null only if the query of the program returns null.
@@ -109,7 +108,7 @@ public final class StateReads {
     }
 
     /** Tests a condition of the program, whose failure is reported like that of a query. */
-    public static <T> boolean test(Predicate<T> condition, T value) {
+    private static <T> boolean test(Predicate<T> condition, T value) {
         try {
             return condition.test(value);
         } catch (Exception failure) {
@@ -136,25 +135,25 @@ public final class StateReads {
         @Override
         public CompletableFuture<Found<T>> poll(Found<T> last, Duration wait) {
             CompletableFuture<Boolean> change = waiters().changeAfter(last.index, wait);
-            return ConditionWait.canceling(change, change.thenCompose(hasChanged -> {
-                if (hasChanged) {
-                    return query.apply(Consistency.STALE);
-                }
-                // A read follows a failed poll, so waiting for a leader here too would double the timeout.
-                return node.obstacle().isEmpty()
-                        ? read()
-                        : CompletableFuture.failedFuture(new RaftException.NotLeader(NodeId.NONE));
-            }));
+            return ConditionWait.canceling(
+                    change,
+                    change.thenCompose(hasChanged ->
+                            hasChanged ? query.apply(Consistency.STALE).exceptionallyCompose(_ -> read()) : read()));
         }
 
         @Override
-        public long index(Found<T> result) {
-            return result.index;
+        public boolean isNews(Found<T> last, Found<T> found) {
+            return found.index > last.index;
         }
 
         @Override
         public void later(Duration pause, Runnable task) {
             Timer.OF_NODES.after(pause, node.background(), task);
+        }
+
+        @Override
+        public RuntimeException unmet(String message) {
+            return RaftException.Rejected.conditionUnmet(message);
         }
     }
 }

@@ -68,9 +68,8 @@ function frame(now) {
 function showWords() {
   cluster = clusterOf(history.at(player.time));
   const known = history.verdictAt(player.time);
-  const isJudged = known && known.health !== "unknown";
-  const verdict = lacksToken() ? LOCKED : player.isLive && gone.isGone ? LOST : isJudged ? judged(known)
-    : player.isLive && !known ? CONNECTING : unjudged(cluster, known?.text);
+  const verdict = lacksToken() ? LOCKED : player.isLive && gone.isGone ? LOST : known ? judged(known)
+    : player.isLive ? CONNECTING : unjudged(cluster);
   // Advice about the past would be wrong now.
   const {text, command} = player.isLive ? verdict : {text: "This is how it was at that moment."};
   set(byId("verdict"), "class", verdict.level);

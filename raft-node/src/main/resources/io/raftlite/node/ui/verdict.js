@@ -25,6 +25,6 @@ export function shown({health, tolerates, text}) {
   };
 }
 
-/* A verdict from the number of responding nodes, for times before the page was opened, or without a health check. */
-export const unjudged = ({answering, voters}, text) =>
-  ({level: "wait", title: `${answering} of ${plural(voters.length, "voter")} answered`, text});
+/* A verdict from the number of responding nodes, for times before the page was opened. */
+export const unjudged = ({answering, voters}) =>
+  ({level: "wait", title: `${answering} of ${plural(voters.length, "voter")} answered`, text: ""});

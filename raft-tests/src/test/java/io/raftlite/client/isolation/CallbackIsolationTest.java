@@ -52,7 +52,9 @@ class CallbackIsolationTest {
 
             callback.awaitEntry("the callback");
 
-            assertThat(CompletableFuture.allOf(sameQuery, otherQuery)).succeedsWithin(WAIT);
+            for (CompletableFuture<?> wait : List.of(sameQuery, otherQuery)) {
+                assertThat(wait).failsWithin(WAIT).withThrowableThat().withMessageContaining("not met within 2");
+            }
         }
     }
 

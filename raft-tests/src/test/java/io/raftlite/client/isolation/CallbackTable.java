@@ -97,6 +97,19 @@ final class CallbackTable {
                 future("RaftClient.read(ByteBuffer,ReadOptions)", t -> t.counter.read(bytes(0), STALE)),
                 future("TypedClient.submit(Object)", t -> t.typed().submit(1L)),
                 future("TypedClient.submit(Object,String)", t -> t.typed().submit(1L, unique())),
+                future("TypedClient.submitIndexed(Object)", t -> t.typed().submitIndexed(1L)),
+                future(
+                        "TypedClient.submitIndexed(Object,String)",
+                        t -> t.typed().submitIndexed(1L, unique())),
+                future(
+                        "TypedClient.readIndexed(Object,ReadOptions)",
+                        t -> t.typed().readIndexed(0L, STALE)),
+                new Row("TypedClient.watch(Object,Consumer)", t -> {
+                            CompletableFuture<Callback> attached = new CompletableFuture<>();
+                            t.own(t.typed().watch(0L, _ -> attached.join().run()));
+                            return attached::complete;
+                        })
+                        .onlyAtSuccess(NEEDS_RESULT),
                 future("TypedClient.read(Object)", t -> t.typed().read(0L)),
                 future("TypedClient.read(Object,ReadOptions)", t -> t.typed().read(0L, STALE)),
                 future("TypedClient.commonVersion()", t -> t.typed().commonVersion()),
@@ -113,7 +126,7 @@ final class CallbackTable {
                 decoder("awaitState", typed -> typed.awaitState(0L, result -> true, NEVER)));
     }
 
-    /** Returns a condition that holds when the wait is past its first read, and shares a poll with the others. */
+    /** Returns a condition that holds when the wait is past its first read. */
     private static <T> Predicate<T> atThirdResult(Runnable then) {
         AtomicInteger results = new AtomicInteger();
         return result -> {

@@ -11,6 +11,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.ReadOptions;
 import io.raftlite.client.TransactionResult;
+import io.raftlite.client.text.ClientCodes;
 import io.raftlite.sim.Lots;
 import io.raftlite.sim.jvm.SimJdk;
 import io.raftlite.sim.jvm.SimJvm;
@@ -352,16 +353,26 @@ final class KeyWorkload {
             return;
         }
         ByteBuffer query = UTF_8.encode("last");
-        String found = text(
-                random.happens(0.5)
-                        ? program.call("read", () -> client.read(query))
-                        : joined(client.awaitState(query, next -> !text(next).equals(last), Duration.ofSeconds(4))));
+        String found;
+        try {
+            found = text(
+                    random.happens(0.5)
+                            ? program.call("read", () -> client.read(query))
+                            : joined(
+                                    client.awaitState(query, next -> !text(next).equals(last), Duration.ofSeconds(4))));
+        } catch (RaftClientException.Unavailable failure) {
+            if (!failure.code().equals(ClientCodes.CONDITION_UNMET)) {
+                throw failure;
+            }
+            found = last;
+        }
+        String result = found;
         require(
                 register.anyStateSince(
                         from,
-                        at -> register.valueAt(SimRegister.KEY, at).orElse("").equals(found)),
+                        at -> register.valueAt(SimRegister.KEY, at).orElse("").equals(result)),
                 "read",
-                found);
+                result);
     }
 
     private static String text(Answer answer) {
