@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Checks the example from which programs in other languages learn the format. */
+/** Checks the example in the description of the format. */
 class DocumentedBytesTest {
     private sealed interface Command {}
 
@@ -17,7 +17,7 @@ class DocumentedBytesTest {
 
     @Test
     void the_manual_has_the_bytes_of_its_typed_command() throws IOException {
-        String page = Files.readString(Path.of("../raft-node/docs/reference/http-api.md"));
+        String page = Files.readString(Path.of("../raft-node/docs/internals/disk-format.md"));
         String block = page.substring(page.indexOf("`new Deposit(\"ann\", 100, \"\")`"))
                 .split("```", 3)[1];
         ByteBuffer documented = ByteBuffer.wrap(HexFormat.of().parseHex(block.replaceAll("#.*|\\s", "")));
