@@ -76,7 +76,7 @@ class MeasuredAcquisitionsTest {
 
         assertThat(client.takePlace("secret", "", client.lease(DAY), DAY).first())
                 .failsWithin(WAIT);
-        assertThatThrownBy(() -> client.takePlace("..", "", client.lease(DAY), DAY))
+        assertThatThrownBy(() -> client.takePlace("", "", client.lease(DAY), DAY))
                 .isInstanceOf(RaftClientException.class);
 
         await().atMost(WAIT)
