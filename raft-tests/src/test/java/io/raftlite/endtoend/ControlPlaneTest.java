@@ -118,7 +118,8 @@ class ControlPlaneTest {
     }
 
     private CompletableFuture<HttpResponse<String>> post(String path, String json, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(node.url().resolve("/api/v1/machine/").resolve(path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        node.url().resolve("/api/v1/machine/").resolve(path))
                 .version(HttpClient.Version.HTTP_1_1)
                 .POST(BodyPublishers.ofString(json.replace('\'', '"')));
         return http.sendAsync(

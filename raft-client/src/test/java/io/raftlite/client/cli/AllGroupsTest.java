@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands without {@code --group} at a node with groups. */
 class AllGroupsTest {
     private static final List<String> FOR_ONE = List.of(
+            "machine submit {}",
+            "machine read {}",
             "SET x=1",
             "submit SET x=1",
             "submit -f -",
