@@ -16,6 +16,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Recovery;
 import io.raftlite.client.Transaction;
+import io.raftlite.client.TypedClient;
 import io.raftlite.client.recipes.CachedKeys;
 import io.raftlite.client.recipes.LeaderElection;
 import io.raftlite.client.recipes.Lock;
@@ -97,7 +98,10 @@ class OwnExecutorTest {
             String name = ClientApi.name(member);
             Call call = client -> invoke(member, client);
             // A restore must not remove the locks of other rows.
-            calls.put(name, () -> onExecutor(isAdmin(member) ? clusters.spare : clusters.store, call));
+            URI store = isAdmin(member) ? clusters.spare : clusters.store;
+            calls.put(
+                    name,
+                    () -> onExecutor(member.getDeclaringClass() == TypedClient.class ? clusters.groups : store, call));
             if (isAdmin(member)) {
                 calls.put(name + " with groups", () -> onExecutor(clusters.groups, call));
             }
@@ -212,7 +216,9 @@ class OwnExecutorTest {
             case "ClusterStatus" -> client.admin().status();
             case "MovePlan" -> new MovePlan(List.of(), List.of());
             case "Recovery" -> new Recovery("plan", false, List.of("B"), List.of("A"), List.of(), 0, List.of());
-            case "String" -> unique();
+            case "TypedClient" ->
+                client.group("counter").<Object, Object>typed(_ -> Clusters.bytes(0L), result -> result);
+            case "String", "Object" -> unique();
             case "int" -> 1;
             case "long" -> 0L;
             case "Duration" -> isAdmin(member) ? Duration.ofSeconds(1) : NEVER;
