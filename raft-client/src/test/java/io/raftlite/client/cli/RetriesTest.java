@@ -44,6 +44,8 @@ class RetriesTest {
     /** The exit code in each situation, and the command; n is a note, after which it runs until this JVM ends. Surveys report what they find. */
     private static final List<String> TABLE = """
             5 5 5 5 submit hello
+            5 5 5 5 machine submit {}
+            5 5 5 5 machine read {}
             5 5 5 5 get k
             5 5 5 5 get k --watch
             5 5 5 5 set k v
