@@ -54,6 +54,6 @@ public final class ValueBytes {
         };
         return type.isBigNumber()
                 ? Optional.of(ByteBuffer.wrap(new byte[] {0, 0, 0, 1, '0'}))
-                : Optional.of(ByteBuffer.allocate(zeros)).filter(ByteBuffer::hasRemaining);
+                : Optional.of(ByteBuffer.allocate(zeros)).filter(_ -> zeros > 0);
     }
 }
