@@ -115,7 +115,7 @@ final class DivisionMember {
             }
         } catch (InterruptedException leaving) {
             logger.debug("leaves name={}", work.name);
-        } catch (RuntimeException | Error failure) {
+        } catch (Throwable failure) {
             joined.completeExceptionally(failure);
             if (!isLeaving) {
                 logger.warn(

@@ -107,7 +107,7 @@ public final class WorkDivision implements AutoCloseable {
         first.thread.start();
         try {
             RecipeSupport.await(first.joined());
-        } catch (RuntimeException failure) {
+        } catch (Exception failure) {
             // Do not wait for the release: it would prolong the timeout when the cluster is unreachable.
             var _ = stop();
             throw failure;

@@ -23,7 +23,7 @@ record MachineCall(ByteBuffer bytes, Optional<TypedJson> json) {
         ByteBuffer bytes;
         try {
             bytes = json.isPresent() ? json.get().command(body) : body;
-        } catch (RuntimeException wrong) {
+        } catch (Exception wrong) {
             // The constructor of a record may throw anything.
             throw new ProblemException(
                     Problem.INVALID_COMMAND, requireNonNullElse(wrong.getMessage(), wrong.toString()));
