@@ -221,7 +221,7 @@ final class ClientMutants {
                                 "older.parts != parts",
                                 "older.parts == 0",
                                 PARTS)
-                        .in("6+parts,visit"),
+                        .in("1+parts"),
                 fault(
                                 "an instance that has lost its lease does not join again",
                                 "client/recipes/DivisionMember.java",
