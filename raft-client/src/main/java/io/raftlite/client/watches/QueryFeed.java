@@ -32,7 +32,8 @@ public final class QueryFeed implements WatchDelivery.Feed {
     private final ClientContext cluster;
     private final Function<Predicate<NodeResponse>, CompletableFuture<?>> waits;
     private final WatchDelivery delivery;
-    private volatile CompletableFuture<?> wait = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstResult = new CompletableFuture<>();
+    private volatile CompletableFuture<?> wait = firstResult;
     private volatile boolean isClosed;
 
     // One step runs at a time.
@@ -51,31 +52,28 @@ public final class QueryFeed implements WatchDelivery.Feed {
                         new Answer(ByteBuffer.wrap(change.bytes().orElseThrow()), change.index(), 0, false)));
     }
 
-    /**
-     * Begins with a result that the caller has read, and does not wait for the listener, which may need this thread.
-     *
-     * @param waits begins a wait for a condition, or throws
-     */
+    /** Blocks until the first result has arrived, but does not wait for the listener. {@code waits} begins a wait for a condition, or throws. */
     public static WatchDelivery begin(
             ClientContext cluster,
-            NodeResponse first,
             Function<Predicate<NodeResponse>, CompletableFuture<?>> waits,
             Consumer<Answer> listener) {
         QueryFeed feed = new QueryFeed(cluster, waits, listener);
-        feed.follow(waits.apply(next -> (feed.last == null && feed.take(first)) || feed.take(next)));
-        return feed.delivery;
+        try {
+            feed.await();
+            ClientFutures.await(feed.firstResult);
+            return feed.delivery;
+        } catch (RaftClientException notBegun) {
+            feed.delivery.close();
+            throw notBegun;
+        }
     }
 
     private void await() {
         try {
-            follow(waits.apply(this::take));
+            wait = waits.apply(this::take);
         } catch (RaftClientException refusal) {
-            onFailure(refusal);
+            wait = CompletableFuture.failedFuture(refusal);
         }
-    }
-
-    private void follow(CompletableFuture<?> begun) {
-        wait = begun;
         if (isClosed) {
             wait.cancel(false);
         }
@@ -87,6 +85,7 @@ public final class QueryFeed implements WatchDelivery.Feed {
     }
 
     private boolean take(NodeResponse response) {
+        firstResult.complete(null);
         lastFailure = "";
         CommandFrames.Done result = response.done().orElseThrow();
         List<KeyChange> changes = result.bytes().equals(last) ? List.of() : List.of(change(result));
@@ -104,7 +103,7 @@ public final class QueryFeed implements WatchDelivery.Feed {
     }
 
     private void onFailure(RaftClientException reason) {
-        if (cluster.isClosed()) {
+        if (firstResult.completeExceptionally(reason) || cluster.isClosed()) {
             delivery.fail(reason);
             return;
         }
