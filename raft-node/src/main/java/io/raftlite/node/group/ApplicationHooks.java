@@ -49,17 +49,10 @@ public final class ApplicationHooks {
     void publish(Status status) {
         Status before = latest;
         latest = status;
-        if (!listeners.isEmpty() && differ(before, status)) {
+        if (!listeners.isEmpty() && Status.differ(before, status)) {
             listeners.forEach(SerialTask::wake);
         }
         followLeadership(status);
-    }
-
-    private static boolean differ(Status one, Status other) {
-        return one.term() != other.term()
-                || one.role() != other.role()
-                || !one.leader().equals(other.leader())
-                || !one.configuration().equals(other.configuration());
     }
 
     /**
@@ -91,7 +84,7 @@ public final class ApplicationHooks {
         Status[] notified = new Status[1];
         SerialTask reaction = new SerialTask(node + " [STATE] a listener", threads, () -> {
             Status now = latest;
-            if (notified[0] == null || differ(notified[0], now)) {
+            if (notified[0] == null || Status.differ(notified[0], now)) {
                 notified[0] = now;
                 listener.accept(now);
             }
