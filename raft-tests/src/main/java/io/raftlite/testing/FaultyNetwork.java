@@ -1,5 +1,6 @@
 package io.raftlite.testing;
 
+import io.raftlite.protocol.ApiRoute;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -26,8 +27,6 @@ import org.xnio.IoUtils;
 final class FaultyNetwork {
     /** No fault affects the requests of this client. */
     static final String EXTENSION = "StoreExtension";
-
-    static final String LEASES = "/api/v1/leases";
 
     private static final Pattern LEASE_ID = Pattern.compile("\"(\\p{XDigit}{16})\"");
 
@@ -78,7 +77,7 @@ final class FaultyNetwork {
         }
         if (isCutOff.test(client)) {
             IoUtils.safeClose(exchange.getConnection());
-        } else if (exchange.getRequestPath().equals(LEASES)) {
+        } else if (exchange.getRequestPath().equals(ApiRoute.LEASES.path())) {
             exchange.getRequestReceiver().receiveFullBytes((_, body) -> {
                 recordLeases(client, body);
                 Connectors.ungetRequestBytes(exchange, new ImmediatePooledByteBuffer(ByteBuffer.wrap(body)));

@@ -4,11 +4,11 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.callbacks.ProgramFuture;
 import io.raftlite.client.text.ClientCodes;
+import io.raftlite.common.Futures;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -63,8 +63,7 @@ final class RecipeSupport {
 
     /** Returns whether a write that has failed may succeed later. */
     static boolean mayPass(Throwable failure) {
-        Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
-        return reason instanceof RaftClientException known
+        return Futures.unwrap(failure) instanceof RaftClientException known
                 && (known.isRetryable() || known instanceof RaftClientException.OutcomeUnknown);
     }
 
