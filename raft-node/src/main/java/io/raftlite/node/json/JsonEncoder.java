@@ -20,10 +20,10 @@ import okio.ByteString;
 
 /** Turns JSON into bytes that a codec can read. A value that does not fit its type causes an {@link IllegalArgumentException} that says where. */
 final class JsonEncoder {
-    /** The time to parse a number grows with the square of its length. */
+    /** The time to parse a number grows with the square of its length. A huge exponent would stall the arithmetic of a machine. */
     private static final int MAX_DIGITS = 1_000;
 
-    private static final Pattern NUMBER = Pattern.compile("-?(\\d+(\\.\\d+)?([eE][+-]?\\d+)?|Infinity)|NaN");
+    private static final Pattern NUMBER = Pattern.compile("-?(\\d+(\\.\\d+)?([eE][+-]?\\d{1,4})?|Infinity)|NaN");
 
     private final JsonReader in;
     private final Set<String> laterParts;
@@ -91,7 +91,9 @@ final class JsonEncoder {
     private static void scalar(Schema type, String path, String text, Buffer out) {
         if (isNumber(type)
                 && (text.length() > MAX_DIGITS || !NUMBER.matcher(text).matches())) {
-            throw wrong(path, "this is no number of at most " + MAX_DIGITS + " characters");
+            throw wrong(
+                    path,
+                    "this is no number of at most " + MAX_DIGITS + " characters, and four digits in its exponent");
         }
         try {
             switch (type.kind() == Schema.Kind.ENUM ? "" : type.name()) {

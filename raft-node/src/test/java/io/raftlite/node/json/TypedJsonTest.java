@@ -153,6 +153,7 @@ class TypedJsonTest {
             {'Book':{'guest':'a','rate':'\\u0663'}} | at $.Book.rate: this is no number
             {'Numbers':{'odd':'0x1p3'}} | at $.Numbers.odd: this is no number
             {'Numbers':{'odd':1e999}} | this is no Double
+            {'Numbers':{'exact':1e99999999}} | four digits in its exponent
             {'Numbers':{'small':1e39}} | this is no Float
             {'Many':{'byId':{'x':null}}} | at $.Many.byId.x: this is no number
             {'Many':{'byId':{'1':null,'01':null}}} | at $.Many.byId.01: this key is given twice
