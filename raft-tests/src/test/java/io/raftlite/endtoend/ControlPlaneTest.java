@@ -228,6 +228,22 @@ class ControlPlaneTest {
 
     @Test
     @Tag("long")
+    void a_wait_reads_once_more_if_its_timeout_passes_while_a_confirmation_is_on_the_way() {
+        try (RaftClient distant = node.client().build()) {
+            node.slowDown(Duration.ofMillis(500));
+            typed(distant).read(new ShardOf("ann")).join();
+            queries.set(0);
+
+            // The read takes half a second, and the first poll three and a half.
+            assertThat(typed(distant).awaitState(new ShardOf("ann"), _ -> false, Duration.ofMillis(3_750)))
+                    .failsWithin(WAIT);
+
+            assertThat(queries).hasValueGreaterThanOrEqualTo(2);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void a_watch_reaches_an_index_that_is_no_command() {
         try (Watch watch = plane.watch(new ShardOf("ann"), results::add)) {
             assertThat(post("../sessions", "").join().statusCode()).isLessThan(300);

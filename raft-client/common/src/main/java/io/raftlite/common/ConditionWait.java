@@ -23,7 +23,7 @@ public final class ConditionWait<A> {
     public static final int MAX_QUERY_BYTES = 64 << 10;
 
     /** Limits the rate of polls that return at once without news. */
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    public static final Duration PAUSE = Duration.ofMillis(250);
 
     /** Where the results come from. No method blocks. */
     public interface Source<A> {
