@@ -245,9 +245,16 @@ class WaitingTest {
                 .timeout(Duration.ofHours(1))
                 .build());
         AtomicInteger results = new AtomicInteger();
+        long begunNanos = System.nanoTime();
 
-        assertThat(client.awaitState(QUERY, _ -> results.incrementAndGet() == 3, Duration.ofHours(1)))
+        // Each result differs from the one before.
+        assertThat(client.awaitState(
+                        QUERY,
+                        _ -> node.submit(Sum.number(1)).join() != null && results.incrementAndGet() == 5,
+                        Duration.ofHours(1)))
                 .succeedsWithin(LIMIT);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
     }
 
     @Test
