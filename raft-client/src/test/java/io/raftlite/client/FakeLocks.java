@@ -80,6 +80,7 @@ public final class FakeLocks {
     static boolean takes(CommandFrames.Command frame) {
         return switch (frame.kind()) {
             case QUEUE -> true;
+            case SCAN -> false;
             case KEY -> false;
             case PLAIN -> release(frame).matches();
             case TRANSACTION -> firstStep(frame).action() == StoreTransaction.Action.APPEND;

@@ -413,7 +413,7 @@ public final class FakeNode implements AutoCloseable {
         return switch (frame.kind()) {
             case PLAIN -> !(isScripted(prefix + FakeLocks.PATH) && FakeLocks.takes(frame));
             case KEY -> isScripted(prefix + SUBMIT) || !isScripted(prefix + "/api/v1/kv");
-            case TRANSACTION, QUEUE -> false;
+            case TRANSACTION, QUEUE, SCAN -> false;
         };
     }
 

@@ -5,10 +5,12 @@ import com.google.gson.JsonParser;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.keys.StoreRequests;
+import io.raftlite.client.older.OlderScans;
 import io.raftlite.client.older.TransactionJson;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.protocol.StoreTransactionResult.Item;
@@ -21,14 +23,22 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Lets a test script the store's frames as JSON: a transaction at {@code /api/v1/txn}, and the read of a key at {@code /api/v1/kv}. */
+/** Lets a test script the store's frames as JSON: a transaction at {@code /api/v1/txn}, and a scan or the read of a key at {@code /api/v1/kv}. */
 final class FakeStore {
     private FakeStore() {}
 
     static Response respond(CommandFrames.Command frame, Function<Received, Response> script) {
-        return frame.kind() == CommandFrames.Kind.KEY
-                ? read(StandardCharsets.UTF_8.decode(frame.bytes()).toString(), script)
-                : execute(StoreTransaction.decode(frame.bytes()), script);
+        return switch (frame.kind()) {
+            case KEY -> read(StandardCharsets.UTF_8.decode(frame.bytes()).toString(), script);
+            case SCAN -> scan(Scan.decode(frame.bytes()), script);
+            default -> execute(StoreTransaction.decode(frame.bytes()), script);
+        };
+    }
+
+    private static Response scan(Scan scan, Function<Received, Response> script) {
+        Response page =
+                script.apply(new Received("GET", OlderScans.request(scan).pathAndQuery(), ""));
+        return page.status() == 200 ? done(page, OlderScans.page(json(page)).encode()) : page;
     }
 
     private static Response read(String key, Function<Received, Response> script) {

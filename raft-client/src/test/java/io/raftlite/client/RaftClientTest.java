@@ -12,10 +12,12 @@ import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.protocol.Scan;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -370,9 +372,9 @@ class RaftClientTest {
                     .isEqualTo(new KeyPage(List.of(new KeyPage.Item("a/1", "v", 3, false)), Optional.of("a/1")));
         }
 
-        assertThat(first.received("/api/v1/kv"))
-                .extracting(FakeNode.Received::pathAndQuery)
-                .containsExactly("/api/v1/kv?prefix=a%2F&after=a%20b&limit=1&binary=true&forward=false");
+        assertThat(first.frames())
+                .extracting(frame -> Scan.decode(frame.bytes()))
+                .containsExactly(new Scan("a/", "a b", 1, Set.of()));
     }
 
     @Test

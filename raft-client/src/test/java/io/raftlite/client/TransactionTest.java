@@ -11,6 +11,7 @@ import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.calls.ClientFutures;
+import io.raftlite.protocol.CommandFrames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -126,6 +127,7 @@ class TransactionTest {
                 .hasCauseInstanceOf(Refused.class)
                 .hasMessageContaining("another cluster");
         assertThat(node.frames())
+                .filteredOn(frame -> frame.kind() == CommandFrames.Kind.TRANSACTION)
                 .singleElement()
                 .matches(frame -> frame.position().isEmpty());
         assertThat(node.incarnations()).containsExactly("a b");

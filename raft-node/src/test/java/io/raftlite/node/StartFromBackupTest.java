@@ -11,9 +11,10 @@ import io.raftlite.node.backup.InitialBackup;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.GroupEntry;
-import io.raftlite.node.kv.Page;
-import io.raftlite.node.kv.Scan;
+import io.raftlite.node.kv.Query;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.protocol.Page;
+import io.raftlite.protocol.Scan;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.StateMachine;
@@ -155,7 +156,7 @@ class StartFromBackupTest {
         }
 
         try (RaftNode node = RaftNode.start(alone("new").restore(file).build())) {
-            Applied keys = node.read(new Scan("", "", 10, Set.of()).encoded()).get(1, MINUTES);
+            Applied keys = node.read(Query.scan(new Scan("", "", 10, Set.of()))).get(1, MINUTES);
             assertThat(Page.decode(keys.result()).items())
                     .extracting(Page.Item::key)
                     .containsExactly("x");

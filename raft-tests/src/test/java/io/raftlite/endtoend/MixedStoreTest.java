@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Query;
-import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreReplacement;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Condition;
@@ -109,7 +109,7 @@ class MixedStoreTest {
                         .as("identity %d", index)
                         .isEqualTo(earlier.call("identity", command.duplicate()));
                 ByteBuffer query =
-                        random.nextInt(4) > 0 ? Query.get(key()) : new Scan(part(), key(), 5, Set.of()).encoded();
+                        random.nextInt(4) > 0 ? Query.get(key()) : Query.scan(new Scan(part(), key(), 5, Set.of()));
                 assertThat(current.call("query", query.duplicate())).isEqualTo(earlier.call("query", query));
                 if (index % 1_000 == 0) {
                     byte[] snapshot = earlier.snapshot();

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
-import io.raftlite.node.kv.Scan;
+import io.raftlite.protocol.Scan;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -185,7 +185,7 @@ class StateMachineContractTest {
                 })
                 .queries(random -> random.happens(0.5)
                         ? Query.get("k" + random.between(1, 4))
-                        : new Scan("k", "", (int) random.between(1, 3), Set.of()).encoded())
+                        : Query.scan(new Scan("k", "", (int) random.between(1, 3), Set.of())))
                 .check();
     }
 

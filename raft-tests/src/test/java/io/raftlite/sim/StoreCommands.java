@@ -2,10 +2,10 @@ package io.raftlite.sim;
 
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Query;
-import io.raftlite.node.kv.Scan;
-import io.raftlite.node.kv.Scan.Option;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.QueueQuery;
+import io.raftlite.protocol.Scan;
+import io.raftlite.protocol.Scan.Option;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Condition;
@@ -148,7 +148,7 @@ final class StoreCommands {
         String prefix = random.oneOf(PREFIXES);
         return switch ((int) random.between(0, 6)) {
             case 0 -> Query.get(key(random));
-            case 1 -> new Scan(prefix, "", 20, Set.of()).encoded();
+            case 1 -> Query.scan(new Scan(prefix, "", 20, Set.of()));
             case 2 ->
                 Query.queue(new QueueQuery(
                         QueueQuery.Question.WAITERS_AHEAD,
@@ -156,7 +156,7 @@ final class StoreCommands {
                         random.between(1, 50),
                         0,
                         ""));
-            case 3 -> Scan.of(key(random)).encoded();
+            case 3 -> Query.scan(Scan.of(key(random)));
             default -> scan(random).encoded();
         };
     }

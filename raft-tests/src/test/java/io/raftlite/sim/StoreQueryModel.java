@@ -1,12 +1,12 @@
 package io.raftlite.sim;
 
-import io.raftlite.node.kv.Page;
 import io.raftlite.node.kv.Reply;
-import io.raftlite.node.kv.Scan;
-import io.raftlite.node.kv.Scan.Option;
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.Page;
 import io.raftlite.protocol.QueueQuery;
+import io.raftlite.protocol.Scan;
+import io.raftlite.protocol.Scan.Option;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;

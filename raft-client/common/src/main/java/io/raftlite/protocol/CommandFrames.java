@@ -35,7 +35,7 @@ public final class CommandFrames {
     private static final byte IN_SESSION = 1;
     private static final byte KEYED = 8;
     private static final byte WITH_INDEX = 16;
-    private static final byte KIND_BITS = 6;
+    private static final byte KIND_BITS = 32 | 6;
     private static final byte DONE = 0;
     private static final byte REPLAYED = 1;
     private static final byte PROBLEM = 2;
@@ -54,7 +54,9 @@ public final class CommandFrames {
         /** A key of the store, whose result is the bytes of its value. */
         KEY(4),
         /** A {@link QueueQuery}. It may wait, so it is the only frame of its batch. */
-        QUEUE(6);
+        QUEUE(6),
+        /** A {@link Scan}, whose result is a {@link Page}. Unless it is the only frame of its batch, it counts as {@linkplain Scan.Option#SHORT short}. */
+        SCAN(32);
 
         private final byte code;
 
@@ -103,7 +105,16 @@ public final class CommandFrames {
 
     /** Returns the kind of a frame that this class has returned. */
     public static Kind kindOf(byte[] frame) {
-        return KINDS[(frame[Integer.BYTES] & KIND_BITS) / 2];
+        return kind(frame[Integer.BYTES]);
+    }
+
+    private static Kind kind(byte code) {
+        for (Kind kind : KINDS) {
+            if (kind.code == (code & KIND_BITS)) {
+                return kind;
+            }
+        }
+        throw unreadable(code);
     }
 
     /** Returns whether a batch has one frame, which is of this kind. */
@@ -224,7 +235,7 @@ public final class CommandFrames {
         if (minIndex < 0) {
             throw new IllegalArgumentException("the frame waits for the negative index " + minIndex);
         }
-        return new Command(KINDS[(code & KIND_BITS) / 2], rest.slice(), position, key, minIndex);
+        return new Command(kind(code), rest.slice(), position, key, minIndex);
     }
 
     private static String readKey(ByteBuffer rest, byte code) {

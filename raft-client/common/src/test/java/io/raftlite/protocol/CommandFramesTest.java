@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,18 +60,21 @@ class CommandFramesTest {
                         CommandFrames.inSession(CommandFrames.command(BYTES), POSITION),
                         CommandFrames.keyed(CommandFrames.command(Kind.TRANSACTION, BYTES), "ab"),
                         CommandFrames.withMinIndex(CommandFrames.command(Kind.KEY, BYTES), 9),
-                        CommandFrames.command(Kind.QUEUE, BYTES)))
+                        CommandFrames.command(Kind.QUEUE, BYTES),
+                        CommandFrames.command(Kind.SCAN, new Scan("a", "b", 5, Set.of(Scan.Option.KEYS)).encoded())))
                 .extracting(frame -> ByteBuffer.wrap(frame))
                 .containsExactly(
                         hex("0000001b 01 000000000000000c 0000000000000005 0000000000000004 cafe"),
                         hex("00000006 0a 02 6162 cafe"),
                         hex("0000000b 14 0000000000000009 cafe"),
-                        hex("00000003 06 cafe"));
+                        hex("00000003 06 cafe"),
+                        hex("00000015 20 000000010000 00000005 00000001 61 00000001 62"));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "20, unknown kind",
+        "22, unknown kind",
+        "40, unknown kind",
         "80, unknown kind",
         "09 000000000000000c 0000000000000005 0000000000000004 01 61, unknown kind",
         "18 01 61 0000000000000009, unknown kind",

@@ -47,6 +47,9 @@ final class TouchedKeys {
                 }
             }
             case QUEUE -> isAny = true;
+            case SCAN -> {
+                // A scan has no order among the calls that are in flight with it.
+            }
             case PLAIN -> {
                 Matcher text = ONE_KEY.matcher(
                         StandardCharsets.ISO_8859_1.decode(bytes.limit(Math.min(bytes.limit(), HEAD_BYTES))));

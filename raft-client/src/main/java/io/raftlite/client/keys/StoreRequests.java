@@ -11,12 +11,14 @@ import io.raftlite.client.text.Keys;
 import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.ErrorCodes;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -27,8 +29,6 @@ import java.util.regex.Pattern;
  */
 public final class StoreRequests {
     private static final Pattern IDEMPOTENCY_KEY = Pattern.compile("[!-~]([ -~]{0,126}[!-~])?");
-
-    private static final int MAX_KEYS = 1_000;
 
     private StoreRequests() {}
 
@@ -60,16 +60,21 @@ public final class StoreRequests {
         return ClientRequest.post(ApiRoute.COMPARE_AND_SET, body).keyed();
     }
 
-    public static ClientRequest scan(String prefix, String after, int limit, String parameters) {
-        if (limit < 1 || limit > MAX_KEYS) {
+    /** Returns a valid scan. */
+    public static Scan scan(String prefix, String after, int limit, Set<Scan.Option> options) {
+        if (limit < 1 || limit > Scan.MAX_LIMIT) {
             throw invalid(
                     "a page has 1 to 1,000 keys, not " + limit,
                     "ask for the next page after the last key: KeyPage.next()");
         }
+        return new Scan(requireText("prefix", prefix), requireText("key after which to begin", after), limit, options);
+    }
+
+    /** Creates a request for the route that lists keys as JSON. */
+    public static ClientRequest listing(String prefix, String after, int limit, String parameters) {
         return ClientRequest.get(
                 ApiRoute.KEYS,
-                "?prefix=" + encode(requireText("prefix", prefix)) + "&after="
-                        + encode(requireText("key after which to begin", after)) + "&limit=" + limit + "&binary=true"
+                "?prefix=" + encode(prefix) + "&after=" + encode(after) + "&limit=" + limit + "&binary=true"
                         + parameters);
     }
 

@@ -15,6 +15,7 @@ import io.raftlite.protocol.ApiRoute;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.ErrorCodes;
 import io.raftlite.protocol.QueueQuery;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the frames that a node of 1.10 does not know: a transaction with an idempotency key, a read that waits for an index or for another result, and a
+ * Replaces the frames that a node of 1.10 does not know: a transaction with an idempotency key, a read that waits for an index or for another result, a scan, and a
  * query for a lock. Once a node of a group has refused one, all nodes of that group get the replacements for a minute. Thread-safe.
  *
  * <p>A replacement has the key of its frame, so the attempts of one write may use either.
@@ -105,6 +106,10 @@ public final class OlderNodes {
         return switch (frame.kind()) {
             case TRANSACTION -> request.isKeyed() ? keyed(frame) : Optional.empty();
             case QUEUE -> ofQueue(QueueQuery.decode(frame.bytes()), options);
+            case SCAN ->
+                Optional.of(sender -> sender.send(OlderScans.request(Scan.decode(frame.bytes())))
+                        .thenApply(response ->
+                                done(response, OlderScans.page(response.json()).encode())));
             case KEY, PLAIN ->
                 frame.minIndex() == 0
                         ? Optional.empty()
@@ -141,7 +146,7 @@ public final class OlderNodes {
         ClientRequest request = query.question() == QueueQuery.Question.WAITERS_AHEAD
                 ? ClientRequest.get(ApiRoute.LOCK, waiter)
                         .with(RequestOptions.alone(Consistency.LINEARIZABLE, Duration.ofMillis(options.waitMillis())))
-                : StoreRequests.scan(query.name() + "/00", "", MAX_READ_WAITERS, "&leased=true");
+                : StoreRequests.listing(query.name() + "/00", "", MAX_READ_WAITERS, "&leased=true");
         return Optional.of(sender -> sender.send(request)
                 .thenApply(response -> done(response, QueueQuery.result(isAnyAhead(query, response) ? 1 : 0))));
     }
@@ -178,7 +183,7 @@ public final class OlderNodes {
         if (StoreRequests.encode(key).length() > MAX_ENCODED_KEY_LENGTH) {
             return sender.send(ClientRequest.value(key));
         }
-        return sender.send(StoreRequests.scan(key, "", 1, "&minIndex=" + frame.minIndex())
+        return sender.send(StoreRequests.listing(key, "", 1, "&minIndex=" + frame.minIndex())
                         .with(options))
                 .thenApply(page -> value(key, page));
     }

@@ -95,7 +95,7 @@ class ClientSecurityTest {
         server.setHttpsConfigurator(new HttpsConfigurator(
                 new HandshakeCertificates.Builder().heldCertificate(own).build().sslContext()));
         server.createContext("/", exchange -> {
-            byte[] body = "{\"items\":[],\"next\":null}".getBytes(StandardCharsets.UTF_8);
+            byte[] body = "{\"commonVersion\":1}".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -105,7 +105,7 @@ class ClientSecurityTest {
         try (RaftClient client = FakeNode.settings(node).authorities(file).build()) {
             // The first requests open connections, and each handshake reloads the file.
             for (int i = 0; i < 10; i++) {
-                client.scan("", "", 1).join();
+                client.commonVersion().join();
             }
 
             Files.writeString(file, next.certificatePem());
@@ -113,7 +113,7 @@ class ClientSecurityTest {
             long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
             assertThatThrownBy(() -> {
                         while (deadline - System.nanoTime() > 0) {
-                            client.scan("", "", 1).join();
+                            client.commonVersion().join();
                         }
                     })
                     .hasMessageContaining("trusted");

@@ -17,11 +17,13 @@ import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.Handles;
+import io.raftlite.client.KeyPage;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.ReadOptions;
+import io.raftlite.client.ScanOption;
 import io.raftlite.client.TransactionResult;
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.http.ClientRequest;
@@ -99,6 +101,30 @@ class OlderNodesTest {
                 .isInstanceOfSatisfying(
                         InvalidCommand.class,
                         refusal -> assertThat(refusal.hint()).contains("upgrade all nodes"));
+    }
+
+    @Test
+    void a_scan_a_count_and_a_ttl_go_to_the_route_that_lists_keys() {
+        node.on(
+                KEYS,
+                json(
+                        200,
+                        "{'items':[{'key':'a/b/','folder':true},{'key':'a/c','base64':'/w==','version':3}],'next':'a/c'}"),
+                json(200, "{'items':[],'count':7}"),
+                json(200, "{'items':[{'key':'a','version':3,'ttlMillis':900}]}"));
+
+        assertThat(client.scan("a/", "a b", 2, ScanOption.CHILDREN).join())
+                .isEqualTo(new KeyPage(
+                        List.of(new KeyPage.Item("a/b/", "", 0, false), new KeyPage.Item("a/c", "/w==", 3, true)),
+                        Optional.of("a/c")));
+        assertThat(client.count("a/").join()).isEqualTo(7);
+        assertThat(client.ttl("a").join()).contains(Duration.ofMillis(900));
+
+        assertThat(paths(KEYS))
+                .containsExactly(
+                        KEYS + "?prefix=a%2F&after=a%20b&limit=2&binary=true&children=true&forward=false",
+                        KEYS + "?prefix=a%2F&after=&limit=1&binary=true&count=true&forward=false",
+                        KEYS + "?prefix=a&after=&limit=1&binary=true&keys=true&forward=false");
     }
 
     @Test

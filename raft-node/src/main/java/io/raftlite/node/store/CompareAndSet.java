@@ -6,9 +6,10 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.node.calls.Calls;
-import io.raftlite.node.kv.Page;
-import io.raftlite.node.kv.Scan;
+import io.raftlite.node.kv.Query;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.Page;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Condition;
@@ -49,7 +50,7 @@ record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWr
         Step change = new Step(Action.CHANGE, set.key(), set.value(), 0, 0);
         return submit.apply(new StoreTransaction(List.of(hasValue()), List.of(change)).encoded(), origin)
                 .exceptionallyCompose(failure -> isBelowVersion(failure)
-                        ? calls.read(Scan.of(set.key()).encoded())
+                        ? calls.read(Query.scan(Scan.of(set.key())))
                                 .thenCompose(read -> setIfUnchanged(read, command -> submit.apply(command, origin)))
                         : failedFuture(failure))
                 .thenCompose(applied -> wasRewritten(applied)

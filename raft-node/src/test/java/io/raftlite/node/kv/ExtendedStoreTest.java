@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.Page;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Action;
 import io.raftlite.protocol.StoreTransaction.Condition;
@@ -41,7 +43,7 @@ class ExtendedStoreTest {
     }
 
     private static Page scan(TestStore store, Scan scan) {
-        return Page.decode(store.machine.query(scan.encoded()));
+        return Page.decode(store.machine.query(Query.scan(scan)));
     }
 
     private static Page all(TestStore store) {

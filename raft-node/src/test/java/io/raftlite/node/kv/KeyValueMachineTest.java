@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.kv.Reply.Outcome;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Versions;
@@ -378,8 +379,8 @@ class KeyValueMachineTest {
                         .as("seed %d, command %d: %s", seed, i, commands.get(i))
                         .isEqualTo(other.apply(i + 1L, bytes(commands.get(i))));
             }
-            assertThat(one.query(new Scan("", "", 1_000, Set.of()).encoded()))
-                    .isEqualTo(other.query(new Scan("", "", 1_000, Set.of()).encoded()));
+            assertThat(one.query(Query.scan(new Scan("", "", 1_000, Set.of()))))
+                    .isEqualTo(other.query(Query.scan(new Scan("", "", 1_000, Set.of()))));
         }
     }
 
@@ -391,7 +392,7 @@ class KeyValueMachineTest {
 
         for (int i = 0; i < commands.size(); i++) {
             asked.query(Query.get("k" + i % 5));
-            asked.query(new Scan("k", "k1", 2, Set.of()).encoded());
+            asked.query(Query.scan(new Scan("k", "k1", 2, Set.of())));
             assertThat(asked.apply(i + 1L, bytes(commands.get(i))))
                     .isEqualTo(left.apply(i + 1L, bytes(commands.get(i))));
         }

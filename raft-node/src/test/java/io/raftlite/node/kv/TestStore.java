@@ -1,6 +1,8 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.Page;
+import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransactionResult;
 import io.raftlite.replica.Snapshot;
@@ -80,7 +82,7 @@ final class TestStore implements ChangeListener {
     }
 
     static Listing list(KeyValueMachine machine, String prefix, String after, int limit) {
-        Page page = Page.decode(machine.query(new Scan(prefix, after, limit, Set.of()).encoded()));
+        Page page = Page.decode(machine.query(Query.scan(new Scan(prefix, after, limit, Set.of()))));
         return new Listing(
                 page.items().stream()
                         .map(item -> new Listing.Item(item.key(), item.value().text(), item.version()))

@@ -1,9 +1,10 @@
 package io.raftlite.node.store;
 
-import io.raftlite.node.kv.Scan;
+import io.raftlite.node.kv.Query;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.route.MemoryBudgets;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.Scan;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
@@ -130,6 +131,6 @@ public class SimulatedStore implements StateMachine {
     public void restore(ApplyContext last, InputStream snapshot) throws IOException {
         machine.restore(last, snapshot);
         lastApplied = last.index();
-        var _ = query(last.timeMillis(), new Scan("", "", Integer.MAX_VALUE, Set.of()).encoded());
+        var _ = query(last.timeMillis(), Query.scan(new Scan("", "", Integer.MAX_VALUE, Set.of())));
     }
 }

@@ -1,20 +1,24 @@
-package io.raftlite.node.kv;
+package io.raftlite.protocol;
 
-import io.raftlite.protocol.BinaryFields;
-import io.raftlite.protocol.Content;
-import io.raftlite.protocol.ExportWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The result of a {@link Scan}.
+ * The result of a {@link Scan}. All numbers are big-endian, and texts and values are {@link BinaryFields}:
+ *
+ * <pre>
+ *   u8 more, u64 count, then for each item: key, value, i64 TTL in milliseconds or -1, u8 is leased, u64 version, u8 is a folder
+ * </pre>
  *
  * @param more whether further keys follow the last item
  * @param count the result of a scan that only counts
  */
 public record Page(List<Item> items, boolean more, long count) {
+    /** The result of a {@linkplain Scan.Option#SHORT short} scan that would be long. No other page has no items, and yet more. */
+    public static final Page TOO_LONG = new Page(List.of(), true, 0);
+
     private static final long NO_TTL = -1;
 
     /**
@@ -24,7 +28,7 @@ public record Page(List<Item> items, boolean more, long count) {
      * @param version 0 for a folder
      */
     public record Item(ExportWriter.Item stored, long version, boolean isFolder) {
-        static Item folder(String name) {
+        public static Item folder(String name) {
             return new Item(new ExportWriter.Item(name, Content.EMPTY, OptionalLong.empty(), false), 0, true);
         }
 
@@ -42,10 +46,15 @@ public record Page(List<Item> items, boolean more, long count) {
     }
 
     /** Returns the length of all keys and values. */
-    long length() {
+    public long length() {
         return items.stream()
                 .mapToLong(item -> item.key().length() + item.value().length())
                 .sum();
+    }
+
+    /** Returns whether these are the bytes of {@link #TOO_LONG}. */
+    public static boolean isTooLong(ByteBuffer bytes) {
+        return bytes.remaining() == 1 + Long.BYTES && bytes.get(bytes.position()) != 0;
     }
 
     public static Page decode(ByteBuffer bytes) {
@@ -63,7 +72,7 @@ public record Page(List<Item> items, boolean more, long count) {
         return new Page(items, more, count);
     }
 
-    ByteBuffer encode() {
+    public ByteBuffer encode() {
         return BinaryFields.of(out -> {
             out.writeBoolean(more);
             out.writeLong(count);
