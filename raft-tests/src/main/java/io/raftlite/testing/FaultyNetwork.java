@@ -1,6 +1,5 @@
 package io.raftlite.testing;
 
-import io.raftlite.protocol.ApiRoute;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -27,6 +26,8 @@ import org.xnio.IoUtils;
 final class FaultyNetwork {
     /** No fault affects the requests of this client. */
     static final String EXTENSION = "StoreExtension";
+
+    static final String LEASES = "/api/v1/leases";
 
     private static final Pattern LEASE_ID = Pattern.compile("\"(\\p{XDigit}{16})\"");
 
@@ -77,7 +78,7 @@ final class FaultyNetwork {
         }
         if (isCutOff.test(client)) {
             IoUtils.safeClose(exchange.getConnection());
-        } else if (exchange.getRequestPath().equals(ApiRoute.LEASES.path())) {
+        } else if (exchange.getRequestPath().equals(LEASES)) {
             exchange.getRequestReceiver().receiveFullBytes((_, body) -> {
                 recordLeases(client, body);
                 Connectors.ungetRequestBytes(exchange, new ImmediatePooledByteBuffer(ByteBuffer.wrap(body)));
