@@ -291,6 +291,16 @@ class ControlPlaneTest {
     }
 
     @Test
+    void the_listener_never_runs_on_the_thread_that_begins_the_watch() {
+        for (int i = 0; i < 500; i++) {
+            CompletableFuture<Thread> listening = new CompletableFuture<>();
+            try (Watch _ = plane.watch(new ShardOf("ann"), _ -> listening.complete(Thread.currentThread()))) {
+                assertThat(listening.join()).isNotSameAs(Thread.currentThread());
+            }
+        }
+    }
+
+    @Test
     void wrong_json_in_a_batch_fails_only_its_own_frame() throws Exception {
         List<byte[]> frames = Stream.of("{}", "{\"Assign\":{\"worker\":\"ann\",\"shard\":2}}")
                 .map(json -> CommandFrames.command(StandardCharsets.UTF_8.encode(json)))

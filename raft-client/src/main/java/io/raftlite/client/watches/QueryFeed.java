@@ -59,7 +59,8 @@ public final class QueryFeed implements WatchDelivery.Feed {
             Consumer<Answer> listener) {
         QueryFeed feed = new QueryFeed(cluster, waits, listener);
         try {
-            feed.await();
+            // If the first response is fast, the thread that begins the wait also calls the listener.
+            cluster.callbacks().execute(feed::await);
             ClientFutures.await(feed.firstResult);
             return feed.delivery;
         } catch (RaftClientException notBegun) {
