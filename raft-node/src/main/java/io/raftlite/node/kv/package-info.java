@@ -6,7 +6,7 @@
  *   {@code Keyspace}         the keys in an {@code ItemTree}, and their {@code Leases}
  *   {@link Command}          text commands such as SET; {@link Reply} is their result
  *   {@code CommandKind}      binary commands: {@code StoreTransaction}, {@code LeaseCommand}; {@code CommandFormatter} describes them
- *   {@link Query}            reads; a {@code Scanner} lists keys, and a {@code StoreView} has all of them at one moment
+ *   {@link Query}            reads; a {@code KeyScanner} lists keys, and a {@code StoreView} has all of them at one moment
  *   {@link Load}             restores a backup through memory; {@code StoreReplacement} through a file
  *   {@code StoreFormat}      snapshots and backups, with {@code LeaseFormat}
  * </pre>

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one {@link Scan}. It visits the keys, and the first key of each folder. It then searches for the end of the folder, which may have millions. */
-final class Scanner {
+final class KeyScanner {
     private static final int SHORT_BYTES = 32 << 10;
 
     /** A short scan may share its batch with a thousand others, so it may visit only so many keys. */
@@ -25,7 +25,7 @@ final class Scanner {
     /** The folder of the last item, or empty. */
     private String folder = "";
 
-    private Scanner(Scan scan, Keyspace keys) {
+    private KeyScanner(Scan scan, Keyspace keys) {
         this.scan = scan;
         this.keys = keys;
         this.wanted = PackedItem.probe(scan.prefix());
@@ -35,7 +35,7 @@ final class Scanner {
 
     /** @param nowMillis the log time */
     static Page run(Scan scan, Keyspace keys, long nowMillis) {
-        Scanner scanner = new Scanner(scan, keys);
+        KeyScanner scanner = new KeyScanner(scan, keys);
         Page page = scan.has(Option.COUNT) ? new Page(List.of(), false, scanner.count()) : scanner.page(nowMillis);
         return scanner.stepsLeft < 0 ? Page.TOO_LONG : page;
     }
