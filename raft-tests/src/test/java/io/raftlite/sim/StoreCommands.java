@@ -157,7 +157,7 @@ final class StoreCommands {
                         0,
                         ""));
             case 3 -> Query.scan(Scan.of(key(random)));
-            default -> scan(random).encoded();
+            default -> Query.scan(scan(random));
         };
     }
 

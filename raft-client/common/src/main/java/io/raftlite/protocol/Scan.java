@@ -76,9 +76,6 @@ public record Scan(String prefix, String after, int limit, Set<Option> options) 
                 }
             }
             int limit = in.getInt();
-            if (limit < 1 || limit > MAX_LIMIT) {
-                throw new IllegalArgumentException("a scan has a limit of 1 to 1,000, not " + limit);
-            }
             Scan scan = new Scan(BinaryFields.readText(in), BinaryFields.readText(in), limit, options);
             BinaryFields.requireEnd(in);
             return scan;
