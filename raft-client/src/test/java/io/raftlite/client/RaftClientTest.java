@@ -374,7 +374,20 @@ class RaftClientTest {
 
         assertThat(first.frames())
                 .extracting(frame -> Scan.decode(frame.bytes()))
-                .containsExactly(new Scan("a/", "a b", 1, Set.of()));
+                .containsExactly(new Scan("a/", "a b", 1, Set.of(Scan.Option.SHORT)));
+    }
+
+    @Test
+    void a_scan_asks_for_no_weaker_consistency() {
+        first.on("/api/v1/submit-batch", problem(403, "forbidden", "not-applied", false));
+
+        try (RaftClient client = client(first.url())) {
+            assertThatThrownBy(client.scan("a/", "", 1)::join).hasCauseInstanceOf(Refused.class);
+        }
+
+        assertThat(first.received("/api/v1/submit-batch"))
+                .extracting(FakeNode.Received::pathAndQuery)
+                .containsExactly("/api/v1/submit-batch?forward=false");
     }
 
     @Test

@@ -18,6 +18,8 @@ public record RequestOptions(Consistency consistency, Batching batching, long wa
     public enum Batching {
         /** Any that a node executes at once. */
         USUAL,
+        /** Short scans, whose results may still add up to megabytes. */
+        SCANS,
         /** Reads that wait for an index which some node has reached. */
         AFTER_INDEX,
         /** None. The batch waits for no other one, and none waits for it. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.client.KeyPage;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.ScanOption;
+import io.raftlite.node.RaftNode;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.cli.Flags;
 import io.raftlite.node.route.AccessRights;
@@ -149,6 +150,28 @@ class ScanFramesTest {
     }
 
     @Test
+    void a_long_scan_that_waits_at_the_node_delays_no_other_call_of_its_client() {
+        CompletableFuture<Void> busy = new CompletableFuture<>();
+        for (int i = 0; i < ListingQueue.MAX_RUNNING; i++) {
+            var _ = node.machine().budgets().listings().run("other", Runnable::run, () -> busy);
+        }
+        try {
+            CompletableFuture<KeyPage> waiting = admin.scan("big/", "", 10);
+
+            for (int i = 0; i < 10; i++) {
+                assertThat(admin.set("other", "2")).succeedsWithin(Duration.ofSeconds(20));
+                assertThat(admin.count("app/")).succeedsWithin(Duration.ofSeconds(20));
+            }
+
+            assertThat(waiting).isNotDone();
+            busy.complete(null);
+            assertThat(waiting.join().items()).hasSize(5);
+        } finally {
+            busy.complete(null);
+        }
+    }
+
+    @Test
     void a_full_page_of_small_items_is_short() throws IOException {
         byte[] full = CommandFrames.command(Kind.SCAN, new Scan("many/", "", 1_000, Set.of()).encoded());
 
@@ -156,5 +179,48 @@ class ScanFramesTest {
 
         assertThat(page.items()).hasSize(1_000);
         assertThat(page.more()).isTrue();
+    }
+
+    @Test
+    void a_scan_for_keys_has_no_values_and_no_folders() {
+        KeyPage page = admin.scan("app", "", 10, ScanOption.KEYS).join();
+
+        assertThat(page.items()).extracting(KeyPage.Item::key).containsExactly("app/a");
+        assertThat(page.items()).extracting(KeyPage.Item::value).containsExactly("");
+    }
+
+    @Test
+    void a_missing_key_does_not_have_the_ttl_of_a_longer_one() {
+        admin.transaction().set("brief/ab", "1", Duration.ofHours(1)).submit().join();
+
+        assertThat(admin.ttl("brief/ab").join()).isPresent();
+        assertThat(admin.ttl("brief/a").join()).isEmpty();
+    }
+
+    @Test
+    void a_scan_that_is_alone_waits_for_its_index() throws IOException {
+        long index = admin.set("late/k", "").join().index() + 20;
+        try (FrameConnection connection = new FrameConnection(node.node(), Wire.STREAM, adminToken)) {
+            connection.send("/api/v1/submit-batch", CommandFrames.withMinIndex(frame("late/", Set.of()), index));
+            for (int i = 0; i < 20; i++) {
+                admin.set("late/k", "v" + i).join();
+            }
+
+            assertThat(connection.receive().done().index()).isGreaterThanOrEqualTo(index);
+        }
+    }
+
+    @Test
+    void a_batch_of_stale_scans_needs_no_leader() throws Exception {
+        String port = String.valueOf(FreePorts.next());
+        String absent = "http://127.0.0.1:" + OneNode.closedPort();
+        try (RaftNode alone = OneNode.startNode(
+                        Flags.config("id", "A", "port", port, "peers", absent, "in-memory", "true"),
+                        Machines.named("A"));
+                FrameConnection connection = new FrameConnection(alone, Wire.HTTP, "")) {
+            connection.send("/api/v1/submit-batch?consistency=stale&forward=false", SMALL, SMALL);
+
+            assertThat(connection.receive().codes()).containsExactly("done", "done");
+        }
     }
 }
