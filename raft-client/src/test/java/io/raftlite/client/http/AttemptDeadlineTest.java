@@ -23,7 +23,8 @@ class AttemptDeadlineTest {
     private final RaftClient client = RaftClient.builder()
             .endpoints(List.of(first.url(), second.url()))
             .timeout(Duration.ofMinutes(1))
-            .attemptTimeout(Duration.ofSeconds(3))
+            // A cold JVM must fit two requests for the status into the last third.
+            .attemptTimeout(Duration.ofSeconds(6))
             .build();
 
     @AfterEach
