@@ -82,7 +82,7 @@ final class ClientMutants {
                                 "wasSeenOver |= isOpen && isPast;",
                                 "",
                                 HELD)
-                        .in("23," + HOLDERS),
+                        .in("11," + HOLDERS),
                 fault(
                                 "a renewal is acknowledged before it is committed",
                                 "node/store/RenewalCollector.java",
@@ -175,7 +175,7 @@ final class ClientMutants {
                                 "new Page(index, budget.nextPage()",
                                 "new Page(lastChange, budget.nextPage()",
                                 WATCHES)
-                        .in("25"),
+                        .in("19"),
                 fault(
                         "a resumed watch skips what was published while it was away",
                         "node/store/Watches.java",
@@ -188,7 +188,7 @@ final class ClientMutants {
                                 "hedge(deadline, delay, Durations.min(backoff.multipliedBy(2), MAX_ATTEMPT), ended, send);",
                                 "",
                                 LEASES)
-                        .in("12+second"),
+                        .in("76+second"),
                 fault(
                         "no session is opened after one could not be opened",
                         "client/calls/SessionWriter.java",
