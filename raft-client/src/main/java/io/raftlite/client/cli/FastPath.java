@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Executes a simple get, set or del with one plain HTTP request, for a fast start. The client and picocli take ten
+ * Executes a simple get, set, del or scan with one plain HTTP request, for a fast start. The client and picocli take ten
  * times as long to load as such a command takes, so this class uses neither, and no lambda.
  *
  * <p>It handles only success. After any failure, and for other commands, {@link RaftClientCommand} takes over. It
@@ -39,6 +39,9 @@ final class FastPath {
 
     /** The time for all lookups. A slower one is left to the full client, after the other endpoints. */
     private static final int LOOKUP_MILLIS = 1_000;
+
+    /** @param command the text to submit; empty for a scan */
+    private record Request(String path, Optional<String> command) {}
 
     private final int timeoutMillis;
     private final int lookupMillis;
@@ -77,19 +80,23 @@ final class FastPath {
     boolean tryExecute(Terminal terminal) {
         List<String> words = new ArrayList<>();
         Optional<String> given = Optional.empty();
+        Optional<String> group = Optional.empty();
         for (int i = 0; i < terminal.arguments().size(); i++) {
             String word = terminal.arguments().get(i);
-            if (given.isEmpty()
-                    && (word.equals("-e") || word.equals("--endpoints"))
-                    && i + 1 < terminal.arguments().size()) {
+            boolean hasValue = i + 1 < terminal.arguments().size()
+                    && !terminal.arguments().get(i + 1).startsWith("-");
+            if (hasValue && given.isEmpty() && (word.equals("-e") || word.equals("--endpoints"))) {
                 i++;
                 given = Optional.of(terminal.arguments().get(i));
+            } else if (hasValue && group.isEmpty() && word.equals("--group")) {
+                i++;
+                group = Optional.of(terminal.arguments().get(i));
             } else if (!word.equals(Strict.OPTION)) {
                 words.add(word);
             }
         }
-        Optional<String> command = command(words);
-        if (command.isEmpty() || terminal.environment().containsKey(Contexts.GROUP)) {
+        Optional<Request> request = request(words);
+        if (request.isEmpty()) {
             return false;
         }
         long begunNanos = System.nanoTime();
@@ -102,10 +109,12 @@ final class FastPath {
                 return false;
             }
             String endpoints = given.orElse(variables.getOrDefault(Contexts.ENDPOINTS, Endpoint.DEFAULTS));
-            Optional<String> result = send(command.get(), nodes(endpoints));
+            String variable = terminal.environment().getOrDefault(Contexts.GROUP, "");
+            String name = group.orElse(variable.isEmpty() ? variables.getOrDefault(Contexts.GROUP, "") : variable);
+            Optional<String> result = send(request.get(), nodes(endpoints, name), terminal);
             spentSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begunNanos);
             if (result.isPresent()) {
-                terminal.out().print(terminal.forDisplay(result.get()) + "\n");
+                terminal.out().print(result.get());
             }
             return result.isPresent();
         } catch (IllegalArgumentException | UsageException | IOException noAddress) {
@@ -113,11 +122,12 @@ final class FastPath {
         }
     }
 
-    /** Returns whether the variables name a token, certificates or a group. */
+    /** Returns whether the variables name a token or certificates. */
     private static boolean hasOtherSettings(Map<String, String> variables) {
         for (String name : Contexts.VARIABLES) {
             if (!name.equals(Contexts.ENDPOINTS)
                     && !name.equals(Contexts.ONLY_ENDPOINTS)
+                    && !name.equals(Contexts.GROUP)
                     && variables.containsKey(name)) {
                 return true;
             }
@@ -125,13 +135,21 @@ final class FastPath {
         return false;
     }
 
-    /** Returns the store command for these arguments; empty unless they are unambiguous. */
-    private static Optional<String> command(List<String> words) {
+    /** Returns the request for these arguments; empty unless they are unambiguous. */
+    private static Optional<Request> request(List<String> words) {
         for (String word : words) {
             if (word.startsWith("-") || !isPlain(word)) {
                 return Optional.empty();
             }
         }
+        if (!words.isEmpty() && words.size() <= 2 && words.get(0).equals("scan")) {
+            return Optional.of(new Request(FastScan.path(words.size() == 1 ? "" : words.get(1)), Optional.empty()));
+        }
+        Optional<String> command = command(words);
+        return command.isEmpty() ? Optional.empty() : Optional.of(new Request(ApiRoute.SUBMIT_PATH, command));
+    }
+
+    private static Optional<String> command(List<String> words) {
         String first = words.isEmpty() ? "" : words.get(0);
         List<String> others = words.isEmpty() ? words : words.subList(1, words.size());
         int end = first.indexOf(' ');
@@ -175,7 +193,7 @@ final class FastPath {
     }
 
     /** @throws IllegalArgumentException if one is no address, or needs TLS, a password or a path */
-    private static List<URI> nodes(String endpoints) {
+    private static List<URI> nodes(String endpoints, String group) {
         List<URI> nodes = new ArrayList<>();
         StringTokenizer tokens = new StringTokenizer(endpoints, ", \t\r\n");
         while (tokens.hasMoreTokens()) {
@@ -184,13 +202,13 @@ final class FastPath {
             if (node.getHost() == null || !node.toString().equals("http://" + node.getHost() + ":" + node.getPort())) {
                 throw new IllegalArgumentException(token);
             }
-            nodes.add(node);
+            nodes.add(group.isEmpty() ? node : Endpoint.group(node, group));
         }
         return nodes;
     }
 
-    /** Sends the command to the first node that listens. Returns its result, or empty if there is none. */
-    private Optional<String> send(String command, List<URI> nodes) {
+    /** Sends the request to the first node that listens. Returns the output, or empty if there is none. */
+    private Optional<String> send(Request request, List<URI> nodes, Terminal terminal) {
         NameLookups lookups = new NameLookups(nodes, NameLookups.SYSTEM, lookupMillis);
         for (URI node : nodes) {
             try {
@@ -198,19 +216,13 @@ final class FastPath {
                     continue;
                 }
                 HttpURLConnection connection = (HttpURLConnection)
-                        node.resolve(ApiRoute.SUBMIT_PATH).toURL().openConnection(Proxy.NO_PROXY);
+                        URI.create(node + request.path).toURL().openConnection(Proxy.NO_PROXY);
                 connection.setConnectTimeout(timeoutMillis);
                 connection.setReadTimeout(timeoutMillis);
                 connection.setInstanceFollowRedirects(false);
-                connection.setDoOutput(true);
-                connection.setRequestProperty("Content-Type", "application/json");
-                boolean isWrite = !command.regionMatches(true, 0, "GET ", 0, 4);
-                if (isWrite) {
-                    connection.setRequestProperty("Idempotency-Key", idempotencyKey());
-                }
-                connection.connect();
-                isOutcomeUnknown = isWrite;
-                return result(connection, "{\"command\":" + new JsonPrimitive(command) + "}");
+                return request.command.isPresent()
+                        ? submit(connection, request.command.get(), terminal)
+                        : scan(connection, terminal);
             } catch (ConnectException refused) {
                 // Nothing was sent, so try the next node.
             } catch (IOException failure) {
@@ -223,21 +235,39 @@ final class FastPath {
         return Optional.empty();
     }
 
-    private Optional<String> result(HttpURLConnection connection, String body) throws IOException {
+    private static Optional<String> scan(HttpURLConnection connection, Terminal terminal) throws IOException {
+        return connection.getResponseCode() == HttpURLConnection.HTTP_OK
+                ? FastScan.output(body(connection), terminal)
+                : Optional.empty();
+    }
+
+    private Optional<String> submit(HttpURLConnection connection, String command, Terminal terminal)
+            throws IOException {
+        connection.setDoOutput(true);
+        connection.setRequestProperty("Content-Type", "application/json");
+        boolean isWrite = !command.regionMatches(true, 0, "GET ", 0, 4);
+        if (isWrite) {
+            connection.setRequestProperty("Idempotency-Key", idempotencyKey());
+        }
+        connection.connect();
+        isOutcomeUnknown = isWrite;
         try (OutputStream out = connection.getOutputStream()) {
-            out.write(body.getBytes(StandardCharsets.UTF_8));
+            out.write(("{\"command\":" + new JsonPrimitive(command) + "}").getBytes(StandardCharsets.UTF_8));
         }
         int status = connection.getResponseCode();
-        boolean isDone = status == HttpURLConnection.HTTP_OK;
+        JsonObject json = body(connection);
+        boolean isRefused = status / 100 == 4 && status != HttpURLConnection.HTTP_CLIENT_TIMEOUT;
+        isOutcomeUnknown &= !isRefused && !Json.string(json, "outcome").equals("not-applied");
+        return status == HttpURLConnection.HTTP_OK && Json.isTrue(json, "success") && Json.number(json, "index") > 0
+                ? Optional.of(terminal.forDisplay(Json.string(json, "result")) + "\n")
+                : Optional.empty();
+    }
+
+    private static JsonObject body(HttpURLConnection connection) throws IOException {
+        boolean isDone = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
         try (InputStream in = isDone ? connection.getInputStream() : connection.getErrorStream()) {
-            JsonObject json = Json.object(
-                            in == null ? "" : new String(in.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8))
+            return Json.object(in == null ? "" : new String(in.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8))
                     .orElse(new JsonObject());
-            boolean isRefused = status / 100 == 4 && status != HttpURLConnection.HTTP_CLIENT_TIMEOUT;
-            isOutcomeUnknown &= !isRefused && !Json.string(json, "outcome").equals("not-applied");
-            return isDone && Json.isTrue(json, "success") && Json.number(json, "index") > 0
-                    ? Optional.of(Json.string(json, "result"))
-                    : Optional.empty();
         }
     }
 }

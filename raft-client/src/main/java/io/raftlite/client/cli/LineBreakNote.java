@@ -12,9 +12,13 @@ final class LineBreakNote {
         this.options = options;
     }
 
+    static boolean isNeeded(String line) {
+        return line.contains("\n") || line.contains("\r");
+    }
+
     /** Checks the line of a key, and returns it unchanged. */
     String check(String key, String line) {
-        if (!isNoted && !context.isJson() && (line.contains("\n") || line.contains("\r"))) {
+        if (!isNoted && !context.isJson() && isNeeded(line)) {
             isNoted = true;
             context.note("note: the value of " + KeyLines.key(key)
                     + " has several lines, which look like keys in a pipe; in a script, use " + options);

@@ -10,11 +10,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FastPathTest {
@@ -29,6 +32,10 @@ class FastPathTest {
     }
 
     private Terminal terminal(Map<String, String> environment, String... arguments) {
+        return terminal(environment, /* isOutputTerminal= */ false, arguments);
+    }
+
+    private Terminal terminal(Map<String, String> environment, boolean isOutputTerminal, String... arguments) {
         return new Terminal(
                 List.of(arguments),
                 InputStream.nullInputStream(),
@@ -37,7 +44,7 @@ class FastPathTest {
                 new PrintWriter(err),
                 environment,
                 false,
-                false,
+                isOutputTerminal,
                 () -> false);
     }
 
@@ -92,6 +99,11 @@ class FastPathTest {
                 "del,a b",
                 "del",
                 "status",
+                "scan,a,b",
+                "scan,a,--keys",
+                "get,x,--group",
+                "get,x,--group,No/name",
+                "get,x,--group,a,--group,b",
                 "put x 1",
                 "-o,json,get,x",
                 "--timeout,1s,get,x",
@@ -112,6 +124,71 @@ class FastPathTest {
     void strict_command_of_the_store_is_fast_too() {
         assertThat(attempt.tryExecute(terminal("--strict", "set", "a", "1"))).isTrue();
         assertThat(attempt.tryExecute(terminal("--strict", "put", "a", "1"))).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'get,x,--group,a', '', a", "'get,x', b, b", "'--group,a,get,x', b, a"})
+    void the_option_names_the_group_before_the_variable(String words, String variable, String group) {
+        node.on("/groups/" + group + "/submit", ok("1", 7, 2));
+        Map<String, String> environment = Map.of("RAFT_ENDPOINTS", node.url().toString(), "RAFT_GROUP", variable);
+
+        assertThat(attempt.tryExecute(terminal(environment, words.split(",")))).isTrue();
+
+        assertThat(out).hasToString("1\n");
+    }
+
+    @Test
+    void the_group_of_a_context_counts_unless_something_else_names_a_group_or_the_nodes(@TempDir Path home) {
+        node.on("/groups/a/submit", ok("of a", 7, 2)).on("/groups/b/submit", ok("of b", 7, 2));
+        Map<String, String> saved = Map.of("HOME", home.toString());
+        String url = node.url().toString();
+        assertThat(CliRunner.run(terminal(saved, "context", "save", "test", "-e", url, "--group", "a")))
+                .isZero();
+        out.getBuffer().setLength(0);
+
+        assertThat(attempt.tryExecute(terminal(saved, "get", "x"))).isTrue();
+        assertThat(attempt.tryExecute(terminal(Map.of("HOME", home.toString(), "RAFT_GROUP", "b"), "get", "x")))
+                .isTrue();
+        assertThat(attempt.tryExecute(terminal(saved, "get", "x", "-e", url))).isTrue();
+
+        assertThat(out).hasToString("of a\nof b\n\"a\"\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_scan_of_one_page_prints_what_the_command_line_does(boolean isTerminal) {
+        node.on("/api/v1/kv", new FakeNode.Response(200, """
+            {"items":[{"key":"a b+&/1","value":"x\\ty\\u001b","version":3},{"key":"é","value":"","version":4}],"next":null}"""));
+        Map<String, String> environment = Map.of("RAFT_ENDPOINTS", node.url().toString());
+
+        assertThat(attempt.tryExecute(terminal(environment, isTerminal, "scan", "a b+&")))
+                .isTrue();
+        String fast = out.toString();
+        assertThat(CliRunner.run(terminal(environment, isTerminal, "scan", "--prefix", "a b+&")))
+                .isZero();
+
+        assertThat(fast).startsWith("\"a b+&/1\"=x").endsWith("\né=\n");
+        assertThat(out).hasToString(fast + fast);
+        assertThat(node.received("/api/v1/kv").getFirst().pathAndQuery()).endsWith("prefix=a%20b%2B%26");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"items\":[{\"key\":\"a\",\"value\":\"1\"}],\"next\":\"a\"}",
+                "{\"items\":[{\"key\":\"a\",\"value\":\"1\"},{\"key\":\"b\",\"value\":\"1\\r2\"}]}",
+                "{\"items\":[{\"key\":\"a\",\"value\":\"1\"},{\"key\":\"b\",\"valueBase64\":\"/w==\"}]}",
+                "{\"items\":[1]}",
+                "{}",
+                "<html>"
+            })
+    void any_other_scan_is_left_to_the_command_line_before_a_line_is_printed(String page) {
+        node.on("/api/v1/kv", new FakeNode.Response(200, page));
+
+        assertThat(attempt.tryExecute(terminal("scan"))).isFalse();
+
+        assertThat(node.received("/api/v1/kv")).hasSize(1);
+        assertThat(out).hasToString("");
     }
 
     @Test
