@@ -25,17 +25,24 @@ final class PeerStoreLimits {
         this.peers = peers;
     }
 
-    /** Updates the limits; may wait for the members. {@code heldBytes} is the size of the store at this node. */
-    synchronized void ask(Status status, long heldBytes) {
+    /**
+     * Updates the limits, and returns whether all members have responded. It may wait for them.
+     *
+     * @param heldBytes the size of the store at this node
+     */
+    synchronized boolean ask(Status status, long heldBytes) {
+        boolean haveAllResponded = true;
         Map<String, Long> now = new HashMap<>();
         for (String member : PeerApiClient.others(status)) {
             long last = members.getOrDefault(member, Long.MAX_VALUE);
             Optional<PeerReport> latest = peers.ofProcess(member, PeerReport.Fact.STORE_LIMIT, sinceNanos);
+            haveAllResponded &= latest.isPresent();
             now.put(
                     member,
                     latest.map(report -> limitBytes(report, member, heldBytes)).orElse(last));
         }
         members = Map.copyOf(now);
+        return haveAllResponded;
     }
 
     private static long limitBytes(PeerReport report, String member, long heldBytes) {
