@@ -11,7 +11,7 @@ if not exist "%RAFTJAR%" set "RAFTJAR=%~dp0..\target\raft-node.jar"
 if not exist "%RAFTJAR%" goto nojar
 set "RAFTJAVA=java"
 if defined JAVA_HOME set "RAFTJAVA=%JAVA_HOME%\bin\java.exe"
-"%RAFTJAVA%" -XX:+ExitOnOutOfMemoryError %RAFT_NODE_JAVA_OPTS% %JAVA_OPTS% -jar "%RAFTJAR%" %*
+"%RAFTJAVA%" -XX:+ExitOnOutOfMemoryError -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 %RAFT_NODE_JAVA_OPTS% %JAVA_OPTS% -jar "%RAFTJAR%" %*
 exit /b %ERRORLEVEL%
 
 :nojar

@@ -172,6 +172,8 @@ class LauncherTest {
         JDK_JAVA_OPTIONS  | -Xmx1g -Xms128m                        | +UseG1GC InitialHeapSize=134217728
         JAVA_TOOL_OPTIONS | -Xmx512m -Xmn128m                      | +UseSerialGC MaxNewSize=134217728
         JAVA_TOOL_OPTIONS | -Xmx256m -XX:MaxHeapFreeRatio=50       | +UseSerialGC MaxHeapFreeRatio=50
+        JAVA_TOOL_OPTIONS | -XX:InlineSmallCode=2000               | InlineSmallCode=2000 FreqInlineSize=100
+        JDK_JAVA_OPTIONS  | -XX:FreqInlineSize=300                 | InlineSmallCode=500 FreqInlineSize=300
         JAVA_TOOL_OPTIONS | -XX:MaxRAM=1g                          | +UseSerialGC
         JAVA_TOOL_OPTIONS | -XX:MaxRAM=1g -XX:MaxRAMPercentage=75  | +UseG1GC
         """)
