@@ -97,6 +97,8 @@ public final class ClientProgram {
                 // Words that begin with @ are not files, and -hello is not -h with a value.
                 .setExpandAtFiles(false)
                 .setPosixClusteredShortOptionsAllowed(false)
+                // A group may be named like a subcommand.
+                .setAllowSubcommandsAsOptionParameters(true)
                 .setParameterExceptionHandler((wrong, arguments) -> reportUsageError(wrong, terminal.err()))
                 .setExecutionExceptionHandler((failure, ran, parsed) -> failed(
                         AllGroups.withGroupHint(failure, (RaftClientCommand)

@@ -243,7 +243,11 @@ final class FastPath {
 
     private Optional<String> submit(HttpURLConnection connection, String command, Terminal terminal)
             throws IOException {
+        byte[] body = ("{\"command\":" + new JsonPrimitive(command) + "}").getBytes(StandardCharsets.UTF_8);
         connection.setDoOutput(true);
+        // Otherwise Java sends the request again if its connection breaks, and a refusal of that copy would hide the
+        // first one.
+        connection.setFixedLengthStreamingMode(body.length);
         connection.setRequestProperty("Content-Type", "application/json");
         boolean isWrite = !command.regionMatches(true, 0, "GET ", 0, 4);
         if (isWrite) {
@@ -252,7 +256,7 @@ final class FastPath {
         connection.connect();
         isOutcomeUnknown = isWrite;
         try (OutputStream out = connection.getOutputStream()) {
-            out.write(("{\"command\":" + new JsonPrimitive(command) + "}").getBytes(StandardCharsets.UTF_8));
+            out.write(body);
         }
         int status = connection.getResponseCode();
         JsonObject json = body(connection);

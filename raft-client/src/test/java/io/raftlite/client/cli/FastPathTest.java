@@ -6,10 +6,15 @@ import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -209,28 +214,69 @@ class FastPathTest {
 
     @Test
     void write_without_a_response_is_sent_again_with_its_key() {
-        // Java itself sends a request again whose connection breaks.
-        node.on("/submit", broken(), broken(), ok("OK", 7, 2));
+        node.on("/submit", broken(), ok("OK", 7, 2));
 
         assertThat(run("set", "x", "1")).isZero();
 
         assertThat(out).hasToString("OK\n");
-        assertThat(node.keys()).hasSize(3).containsOnly(node.keys().get(0));
+        assertThat(node.keys()).hasSize(2).containsOnly(node.keys().get(0));
     }
 
     @Test
     void later_refusal_says_nothing_about_a_write_without_a_response() {
-        node.on("/submit", broken(), broken(), problem(413, "too-large", "not-applied", false));
+        node.on("/submit", broken(), problem(413, "too-large", "not-applied", false));
 
         assertThat(run("set", "x", "1")).isEqualTo(ExitCode.OUTCOME_UNKNOWN);
 
         assertThat(err.toString()).contains("not known whether the command took effect", "it is too-large");
     }
 
-    @Test
-    void refusal_is_reported_unchanged() {
-        node.on("/submit", problem(413, "too-large", "not-applied", false));
+    @ParameterizedTest
+    @CsvSource({"413, too-large", "401, unauthorized"})
+    void refusal_is_reported_unchanged(int status, String code) {
+        node.on("/submit", problem(status, code, "not-applied", false));
 
         assertThat(run("set", "x", "1")).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @Test
+    void refusal_of_the_next_node_says_nothing_about_a_write_whose_node_has_died() throws Exception {
+        node.on("/submit", problem(503, "no-leader", "not-applied", true));
+        ServerSocket dying = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Thread death = Thread.ofPlatform().start(() -> {
+            try (Socket connection = dying.accept();
+                    dying) {
+                InputStream in = connection.getInputStream();
+                for (int next = 0; next != '}' && next >= 0; ) {
+                    next = in.read();
+                }
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        });
+        String endpoints = "localhost:" + dying.getLocalPort() + "," + node.url();
+
+        assertThat(attempt.tryExecute(terminal("set", "x", "1", "-e", endpoints)))
+                .isFalse();
+
+        death.join();
+        assertThat(attempt.isOutcomeUnknown()).isTrue();
+    }
+
+    @Test
+    void a_group_may_have_the_name_of_a_subcommand() {
+        node.on("/groups/logs/submit", problem(413, "too-large", "not-applied", false));
+
+        assertThat(run("--group", "logs", "set", "x", "1")).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @Test
+    void a_scan_without_a_prefix_asks_its_group_for_all_keys() {
+        node.on("/groups/a/api/v1/kv", new FakeNode.Response(200, "{\"items\":[]}"));
+
+        assertThat(attempt.tryExecute(terminal("scan", "--group", "a"))).isTrue();
+
+        assertThat(node.received("/groups/a/api/v1/kv").getFirst().pathAndQuery())
+                .endsWith("&prefix=");
     }
 }
