@@ -74,6 +74,28 @@ class PeerStoreLimitsTest {
     }
 
     @Test
+    void one_silent_member_leaves_a_poll_incomplete() throws Exception {
+        try (OneNode cluster = OneNode.start();
+                FakeLeader silent = member();
+                FakeLeader member = member()) {
+            PeerStoreLimits others = new PeerStoreLimits(cluster.node().served().peers());
+            change(cluster, new ConfigurationChange.Add(NodeId.of("C"), member.address() + "/groups/accounts", false));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            hasMembers(cluster, 2) && others.ask(cluster.node().status(), 0));
+
+            change(cluster, new ConfigurationChange.Add(NodeId.of("B"), silent.address() + "/groups/orders", false));
+            await().atMost(Duration.ofMinutes(1)).until(() -> hasMembers(cluster, 3));
+
+            assertThat(others.ask(cluster.node().status(), 0)).isFalse();
+        }
+    }
+
+    private static boolean hasMembers(OneNode cluster, int count) {
+        return cluster.node().status().configuration().members().size() == count;
+    }
+
+    @Test
     void a_store_takes_the_response_that_another_one_has_got_from_the_same_process() throws Exception {
         try (OneNode cluster = OneNode.start();
                 FakeLeader member = member()) {
