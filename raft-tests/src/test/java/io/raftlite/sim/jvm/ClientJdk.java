@@ -2,9 +2,7 @@ package io.raftlite.sim.jvm;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.WeakHashMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -55,10 +53,6 @@ public final class ClientJdk {
 
     public static int nextInt(ThreadLocalRandom random, int bound) {
         return (int) SimJdk.nextLong(random, bound);
-    }
-
-    public static void shuffle(List<?> list, Random random) {
-        Collections.shuffle(list, new Random(SimJvm.current().random().next()));
     }
 
     /** Budgets follow from the heap, and a seed must give the same run in every JVM. */

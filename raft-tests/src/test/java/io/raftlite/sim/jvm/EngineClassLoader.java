@@ -3,7 +3,9 @@ package io.raftlite.sim.jvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
@@ -31,6 +33,7 @@ public final class EngineClassLoader extends ClassLoader {
 
     private final Map<String, byte[]> replaced;
     private final Redirects redirects;
+    private final Set<String> usedSubstitutes = new HashSet<>();
 
     /** @param replaced classes to load instead of the compiled ones, by name */
     public EngineClassLoader(Map<String, byte[]> replaced) {
@@ -61,11 +64,21 @@ public final class EngineClassLoader extends ClassLoader {
     private Class<?> define(String name) throws ClassNotFoundException {
         byte[] bytes = replaced.containsKey(name) ? replaced.get(name) : read(name);
         if (SHIPPED.matcher(name).lookingAt() && !SIMULATOR.matcher(name).matches()) {
-            ClassWriter out = new ClassWriter(0);
-            new ClassReader(bytes).accept(new RedirectedClass(out), 0);
-            bytes = out.toByteArray();
+            bytes = redirect(bytes);
         }
         return defineClass(name, bytes, 0, bytes.length);
+    }
+
+    /** Returns a class file with its calls redirected. */
+    byte[] redirect(byte[] shipped) {
+        ClassWriter out = new ClassWriter(0);
+        new ClassReader(shipped).accept(new RedirectedClass(out), 0);
+        return out.toByteArray();
+    }
+
+    /** Returns the name and descriptor of each substitute that has replaced a call so far. */
+    Set<String> usedSubstitutes() {
+        return usedSubstitutes;
     }
 
     private byte[] read(String name) throws ClassNotFoundException {
@@ -89,7 +102,11 @@ public final class EngineClassLoader extends ClassLoader {
         String type = isStatic && !redirects.withStatics().contains(owner)
                 ? null
                 : redirects.substitutes().get(name + flat);
-        return type == null ? null : new Handle(Opcodes.H_INVOKESTATIC, type, name, flat, false);
+        if (type == null) {
+            return null;
+        }
+        usedSubstitutes.add(name + flat);
+        return new Handle(Opcodes.H_INVOKESTATIC, type, name, flat, false);
     }
 
     private final class RedirectedClass extends ClassVisitor {

@@ -57,7 +57,7 @@ public record Redirects(
 
     /** Also the threads of the client, and HTTP. */
     public static final Redirects OF_NODES_AND_CLIENTS = OF_NODES.and(
-            Set.of("io/raftlite/node/port/ConnectionLimit", "java/util/Collections"),
+            Set.of("io/raftlite/node/port/ConnectionLimit"),
             Map.of(),
             Map.of(
                     "java/lang/ref/WeakReference",

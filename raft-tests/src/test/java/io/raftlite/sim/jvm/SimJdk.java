@@ -179,7 +179,7 @@ public final class SimJdk {
     }
 
     /** The ids of the carriers depend on earlier runs, and mean nothing to a simulated process. */
-    public static long getId(Thread thread) {
+    public static long threadId(Thread thread) {
         return 0;
     }
 
