@@ -115,16 +115,16 @@ class BackupScriptTest {
     }
 
     @Test
-    void no_object_is_overwritten_even_if_the_clock_stands_still() throws Exception {
+    void no_backup_is_replaced_by_other_data_even_if_the_clock_stands_still() throws Exception {
         scripts.substitute("raft-client", CLIENT);
         scripts.substitute("date", "echo 2030-01-01T000000Z");
         scripts.succeed("echo first >content && " + BACKUP);
-        Path first = Files.writeString(objects().get(0), "another object of that name");
+        Path first = objects().get(0);
 
-        assertThat(scripts.run(BACKUP).exitCode()).isNotZero();
-        scripts.succeed("echo second >content && " + BACKUP);
+        scripts.succeed(BACKUP);
+        scripts.succeed("echo other >content && " + BACKUP);
 
-        assertThat(first).hasContent("another object of that name");
+        assertThat(first).hasContent("first");
         assertThat(objects()).hasSize(2);
     }
 
