@@ -28,6 +28,30 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftAllNodesDown", alertstate="firing", cluster="c", severity="page"}', value: 1}
 
+  # Prometheus has never reached the nodes in the namespace shop. It reaches one of those in bank.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="raft-lite-nodes", namespace="shop", instance="A"}', values: "0x30"}
+      - {series: 'up{job="raft-lite-nodes", namespace="bank", instance="A"}', values: "0x30"}
+      - {series: 'up{job="raft-lite-nodes", namespace="bank", instance="B"}', values: "1x30"}
+      - {series: 'up{job="other", namespace="shop", instance="A"}', values: "0x30"}
+      - {series: 'raft_has_leader{cluster="bank", node="B"}', values: "1x30"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftNeverScraped", alertstate="firing", job="raft-lite-nodes", namespace="shop", severity="page"}', value: 1}
+
+  # Prometheus has found no node at all. The cases below that have no raft_has_leader leave this alert out.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="other"}', values: "1x30"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftNeverScraped", alertstate="firing", severity="page"}', value: 1}
+
   # B runs, and its disk is too slow; C is dead.
   - interval: 1m
     input_series:
@@ -36,7 +60,7 @@ tests:
       - {series: 'raft_peer_reachable{cluster="c", node="A", peer="B"}', values: "1x30"}
       - {series: 'raft_peer_reachable{cluster="c", node="A", peer="C"}', values: "0x30"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 20m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftPeerLags", alertstate="firing", cluster="c", peer="B", severity="ticket"}', value: 1}
@@ -48,7 +72,7 @@ tests:
       - {series: 'raft_learner_lag_entries{cluster="c", node="A", peer="S"}', values: "1000x30"}
       - {series: 'raft_learner_lag_entries{cluster="c", node="A", peer="T"}', values: "0+1000x30"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 20m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftStandbyLags", alertstate="firing", cluster="c", peer="T", severity="ticket"}', value: 1}
@@ -81,7 +105,7 @@ tests:
       - {series: 'raft_members{cluster="e", node="A", kind="voter"}', values: "1x90"}
       - {series: 'raft_recoveries{cluster="e", node="A"}', values: "0x90"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftOneVoterAfterRecovery", alertstate="firing", cluster="c", severity="ticket"}', value: 1}
@@ -96,7 +120,7 @@ tests:
       - {series: 'raft_role{cluster="c", node="B", role="leader"}', values: "0x30"}
       - {series: 'raft_role{cluster="c", node="B", role="follower"}', values: "1x30"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 10m
         exp_samples:
           - labels: 'ALERTS{alertname="RaftPeerUnreachable", alertstate="firing", cluster="c", peer="B", severity="ticket"}'
@@ -133,7 +157,7 @@ tests:
       - {series: 'raft_commands_total{cluster="d", node="A", outcome="applied"}', values: "0+900x30"}
       - {series: 'raft_commands_total{cluster="d", node="A", outcome="unknown"}', values: "0+1x30"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 20m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftCommandsFail", alertstate="firing", cluster="c", severity="page"}', value: 1}
@@ -148,7 +172,7 @@ tests:
       - {series: 'raft_role{cluster="c", node="A", role="leader"}', values: "1 1 0 0 0 0 1 1 0 0 0 0 1 1 0 0 0 0 1 1 0"}
       - {series: 'raft_role{cluster="c", node="B", role="leader"}', values: "0 0 0 1 1 0 0 0 0 1 1 0 0 0 0 1 1 0 0 0 0"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 20m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftPeerUnreachable", alertstate="firing", cluster="c", peer="C", severity="ticket"}', value: 1}
@@ -159,7 +183,7 @@ tests:
       - {series: 'raft_fsync_pending_seconds{cluster="c", node="A"}', values: "0x30"}
       - {series: 'raft_fsync_pending_seconds{cluster="c", node="B"}', values: "0+60x30"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 10m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftDiskHangs", alertstate="firing", cluster="c", node="B", severity="ticket"}', value: 1}
@@ -253,7 +277,7 @@ tests:
       - {series: 'raft_certificate_expiry_timestamp_seconds{cluster="c/orders", node="B/orders"}', values: "86400x90"}
       - {series: 'raft_certificate_due_timestamp_seconds{cluster="c/orders", node="B/orders"}', values: "69120x90"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftDiskFull", alertstate="firing", cluster="c", node="A", severity="page"}', value: 1}
@@ -271,7 +295,7 @@ tests:
       - {series: 'raft_condition{cluster="c/orders", node="A/orders", code="apply-stalled"}', values: "1x10"}
       - {series: 'raft_condition{cluster="c/orders", node="B/orders", code="stepped-aside"}', values: "1x10"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 8m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftNodeImpaired", alertstate="firing", cluster="c", code="apply-stalled", node="A", severity="ticket"}', value: 1}
@@ -285,7 +309,7 @@ tests:
       - {series: 'raft_overload_refusals_total{cluster="c/orders", node="B/orders", limit="queues"}', values: "0+30x12"}
       - {series: 'raft_overload_refusals_total{cluster="c/orders", node="C/orders", limit="queues"}', values: "0 0 0 5000x9"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 7m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftNodeOverloaded", alertstate="firing", cluster="c", limit="admission", node="A", severity="page"}', value: 1}
@@ -298,7 +322,7 @@ tests:
     input_series:
       - {series: 'raft_condition{cluster="c", node="A", code="waiters-refused"}', values: "1x10"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 8m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftNodeImpaired", alertstate="firing", cluster="c", code="waiters-refused", node="A", severity="ticket"}', value: 1}
@@ -315,7 +339,7 @@ tests:
       - {series: 'raft_learner_lag_entries{cluster="c/accounts", node="A/accounts", peer="S/accounts"}', values: "0+1000x30"}
       - {series: 'raft_learner_lag_entries{cluster="c/orders", node="A/orders", peer="S/orders"}', values: "0+1000x30"}
     promql_expr_test:
-      - expr: ALERTS{alertstate="firing"}
+      - expr: ALERTS{alertstate="firing", alertname!="RaftNeverScraped"}
         eval_time: 20m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftPeerLags", alertstate="firing", cluster="c", peer="B", severity="ticket"}', value: 1}
