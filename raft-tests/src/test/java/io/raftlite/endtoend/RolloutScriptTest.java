@@ -34,6 +34,11 @@ class RolloutScriptTest {
             sed "s/^$2 .*/$2 new $(cat returns)/" pods >pods.new && mv pods.new pods
         }
         [ "$1" != -n ] || shift 2
+        if [ -f fails ] && echo "$*" | grep -qf fails; then
+            [ -f keeps-failing ] || rm fails
+            echo "Error from server: etcdserver: leader changed" >&2
+            exit 1
+        fi
         case $* in
             "get statefulset"*not-found*) grep -c . pods || : ;;
             "get statefulset"*) echo "shop $(grep -c . pods) 2 $(cat observed) new" ;;
@@ -168,6 +173,47 @@ class RolloutScriptTest {
 
         assertThat(actions()).as(result.output()).isEqualTo(actions);
         assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        restart raft  | get statefulset | evict 3, evict 2, evict 1, evict 0
+        restart raft  | get pods        | evict 3, evict 2, evict 1, evict 0
+        restart raft  | eviction        | evict 3, evict 2, evict 1, evict 0
+        shrink raft 3 | get statefulset | 0 removes 3, 3 may return
+        shrink raft 3 | get pods        | 0 removes 3, 3 may return
+        shrink raft 3 | raft-pod remove | 0 removes 3, 3 may return
+        shrink raft 3 | /data/left      | 0 removes 3, 0 removes 3, 3 may return
+        """)
+    void one_failed_request_to_kubernetes_is_repeated(String command, String request, String actions) throws Exception {
+        givenPods("ready ready ready ready");
+        Files.writeString(directory.resolve("fails"), request + "\n");
+        scripts.set("ROLLOUT_TIMEOUT", "60");
+
+        ScriptRunner.Result result = scripts.run("raft-rollout " + command);
+
+        assertThat(directory.resolve("fails")).doesNotExist();
+        assertThat(actions()).as(result.output()).isEqualTo(actions);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "restart raft, get statefulset",
+        "restart raft, get pods",
+        "shrink raft 3, get statefulset",
+        "shrink raft 3, get pods"
+    })
+    void a_kubernetes_that_stays_down_is_named(String command, String request) throws Exception {
+        givenPods("ready ready ready ready");
+        Files.writeString(directory.resolve("fails"), request + "\n");
+        Files.createFile(directory.resolve("keeps-failing"));
+
+        ScriptRunner.Result result = scripts.run("raft-rollout " + command);
+
+        assertThat(actions()).isEmpty();
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains("leader changed", "Kubernetes has not responded");
     }
 
     @Test
