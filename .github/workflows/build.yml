@@ -22,3 +22,4 @@ jobs:
         with:
           node-version: "26"
       - run: .ci/run
+      - run: docker build --file raft-node/deploy/Dockerfile raft-node/target

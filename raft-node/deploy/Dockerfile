@@ -15,6 +15,16 @@ ADD raft-lite-${VERSION}.tar.gz /tmp/raft-lite/
 RUN mv /tmp/raft-lite/* /opt/raft-lite \
     && mkdir /data \
     && chown 10001:10001 /data
+# The scripts cannot write their class archives here later, so let a node and a client run once. Each makes its archive in the background.
+# The builds for several platforms share their ports.
+# hadolint ignore=DL3001,SC2016
+RUN port=$(shuf -i 20000-29999 -n 1) \
+    && { /opt/raft-lite/bin/raft-node --id A --port "$port" --data /tmp/node & } \
+    && /opt/raft-lite/bin/raft-client --endpoints "localhost:$port" health --wait 5m \
+    && /opt/raft-lite/bin/raft-client --endpoints "localhost:$port" set x 1 \
+    && kill $! \
+    && timeout 10m sh -c 'cd /opt/raft-lite/lib; until [ "$(echo ./*.jsa*)" = "$(echo ./raft-client-*.jsa ./raft-node-*.jsa)" ]; do sleep 1; done' \
+    && rm -rf /tmp/node
 ENV PATH=/opt/raft-lite/bin:$PATH \
     RAFT_DATA=/data/node \
     RAFT_BIND=0.0.0.0
