@@ -35,6 +35,12 @@ spec:
       # A check that hangs on the share must fail. Else it would keep all later ones from starting.
       activeDeadlineSeconds: 7200
       template:
+        metadata:
+          labels:
+            app.kubernetes.io/name: raft-lite
+            app.kubernetes.io/instance: "raft-lite"
+            # A sidecar would keep the job from ending, and the job needs no network.
+            sidecar.istio.io/inject: "false"
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
@@ -59,8 +65,8 @@ spec:
                     - ALL
               resources:
                 requests:
-                  cpu: 0
-                  memory: 128Mi
+                  cpu: 100m
+                  memory: 256Mi
                 limits:
                   memory: 1280Mi
               command: [raft-client, backup, --verify, --max-age, 2d, /backups]

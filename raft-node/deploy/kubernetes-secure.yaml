@@ -115,7 +115,13 @@ spec:
             capabilities:
               drop:
                 - ALL
-          command: [raft-pod, start, "https://raft-lite:5000"]
+          # The settings are here, because an upgrade replaces the command as a whole. Helm 3 keeps the variables of one that has failed.
+          command:
+            - env
+            - "RAFT_DRAIN=5s"
+            - raft-pod
+            - start
+            - "https://raft-lite:5000"
           lifecycle:
             preStop:
               exec:
@@ -168,8 +174,6 @@ spec:
               value: /etc/raft-lite/tokens.txt
             - name: RAFT_BACKUPS
               value: /backups
-            - name: RAFT_DRAIN
-              value: "5s"
           ports:
             - name: tcp-raft
               containerPort: 5000

@@ -120,7 +120,13 @@ spec:
             capabilities:
               drop:
                 - ALL
-          command: [raft-pod, start, "http://raft-lite:5000"]
+          # The settings are here, because an upgrade replaces the command as a whole. Helm 3 keeps the variables of one that has failed.
+          command:
+            - env
+            - "RAFT_DRAIN=5s"
+            - raft-pod
+            - start
+            - "http://raft-lite:5000"
           lifecycle:
             preStop:
               exec:
@@ -161,8 +167,6 @@ spec:
                 $(RAFT_ID).raft-lite-nodes.$(NAMESPACE).svc
             - name: RAFT_NODE_JAVA_OPTS
               value: "-Xmx768m"
-            - name: RAFT_DRAIN
-              value: "5s"
           ports:
             - name: tcp-raft
               containerPort: 5000

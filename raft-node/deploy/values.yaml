@@ -1,10 +1,14 @@
 # The values of the chart. docs/reference/kubernetes.md has the commands.
-# NAME below is the name of the release if that contains "raft-lite", and else RELEASE-raft-lite.
+
+# The name of the StatefulSet and of the service, NAME below. A chart with an alias needs it. Another name is another cluster, without the data.
+# Empty for the name of the release if that contains "raft-lite", and else RELEASE-raft-lite.
+name: ""
 
 # The image that the Dockerfile builds. A published chart names the image of its own release here.
 image:
   repository: raft-lite
-  tag: latest
+  # Empty for the version of the chart.
+  tag: ""
   pullPolicy: IfNotPresent
   # The names of secrets for a private registry.
   pullSecrets: []
@@ -29,6 +33,8 @@ resources:
     memory: 1Gi
   limits:
     memory: 1280Mi
+# Those of the jobs and the test. Empty for a request of 100m and 256Mi, with the limits of a node.
+jobResources: {}
 
 # Whether the nodes run several Raft groups. Choose this before the first start.
 groups: false
@@ -62,7 +68,7 @@ tls:
 # Tokens need TLS.
 tokens:
   # A secret with tokens.txt, the file of --tokens, and ops.token, an administrator's token for the scripts of the chart.
-  # For the ServiceMonitor, it also needs metrics.token, with only the first line of a token that may read.
+  # For the ServiceMonitor, it also needs metrics.token, with the first line of a token that may read, and no newline.
   secret: ""
 
 backups:
@@ -93,14 +99,26 @@ monitoring:
   labels: {}
 
 rollout:
-  # In "helm upgrade" and "helm rollback", a job restarts the pods one by one, each only while all members are up. It needs
-  # a Role to evict these pods and to run commands in them. With false, the notes print the commands that do this by hand.
+  # In "helm upgrade" and "helm rollback", a job restarts the pods one by one, each only while all members are up. In "helm install",
+  # it waits until all are ready. It needs a Role to evict these pods and to run commands in them. With false, Helm waits for no pod,
+  # and the notes print the commands that do this by hand.
   enabled: true
-  # How many seconds the job waits for each pod, before it lets the upgrade fail.
+  # How many seconds the job waits for each pod, before it lets the installation or upgrade fail.
   timeout: 240
 
 # Two nodes on one machine would fail together. Set this to false only for a trial on fewer than three machines.
 separateMachines: true
+# Further rules for the nodes' machines. A podAntiAffinity here replaces that of separateMachines.
+affinity: {}
+# For the nodes.
+podAnnotations: {}
+
+# These are for all pods, also those of the jobs.
 nodeSelector: {}
 tolerations: []
-podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+# Empty for the user and group 10001. OpenShift chooses those itself: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+podSecurityContext: {}
+# Empty for a read-only file system, and no capabilities.
+containerSecurityContext: {}

@@ -1,11 +1,18 @@
 {{/* The name of the StatefulSet and of the service for clients. All other names begin with it. */}}
 {{- define "raft-lite.name" -}}
-{{ ternary .Release.Name (print .Release.Name "-raft-lite") (contains "raft-lite" .Release.Name) }}
+{{ .Values.name | default (ternary .Release.Name (print .Release.Name "-raft-lite") (contains "raft-lite" .Release.Name)) }}
 {{- end }}
 
 {{- define "raft-lite.labels" -}}
 app.kubernetes.io/name: raft-lite
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "raft-lite.podLabels" -}}
+{{ include "raft-lite.labels" . }}
+{{- with .Values.podLabels }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{/* The secret with the certificate; empty without TLS. */}}
@@ -32,6 +39,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{/* Refuses the combinations of values that the schema cannot explain. */}}
 {{- define "raft-lite.check" -}}
+{{- /* A default from the alias would give an existing release new, empty volumes. */}}
+{{- if and (ne .Chart.Name "raft-lite") (not .Values.name) }}
+{{- fail (printf "two aliases of this chart would have the same objects: set %s.name to a name of its own, or to %s if that cluster exists" .Chart.Name (include "raft-lite.name" .)) }}
+{{- end }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" (include "raft-lite.name" .)) }}
 {{- fail (printf "%s must begin with a letter, and have no dot and at most 45 characters: choose another name for the release" (include "raft-lite.name" .)) }}
 {{- end }}
@@ -51,7 +62,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- fail "tokens need TLS: set tls.secret or tls.issuer.name" }}
 {{- end }}
 {{- $isEncrypted := and (include "raft-lite.tlsSecret" .) (ne (toString (get .Values.settings "tls-transition")) "true") }}
-{{- $isAuthenticated := or .Values.tokens.secret (eq (lower (toString (get .Values.settings "tls-clients"))) "required") }}
+{{- $isAuthenticated := or .Values.tokens.secret (include "raft-lite.clientPod" .) }}
 {{- if not (or .Values.insecure (and $isEncrypted $isAuthenticated)) }}
 {{- fail "every pod could read and change everything: set tokens.secret, and tls.secret or tls.issuer.name. For a trial, and for a cluster that already runs without them, set insecure=true" }}
 {{- end }}
@@ -63,10 +74,13 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- end }}
 
-{{/* The fields that all pods have. */}}
+{{/* The fields that all pods have. Their defaults are here, because "helm upgrade --reuse-values" ignores those of a new values.yaml. */}}
 {{- define "raft-lite.pod" -}}
 enableServiceLinks: false
 securityContext:
+  {{- with .Values.podSecurityContext }}
+  {{- toYaml . | nindent 2 }}
+  {{- else }}
   runAsNonRoot: true
   runAsUser: 10001
   runAsGroup: 10001
@@ -74,6 +88,10 @@ securityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
+  {{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -90,40 +108,50 @@ tolerations: {{- toYaml . | nindent 2 }}
 
 {{/* The fields that all containers have. */}}
 {{- define "raft-lite.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
+  {{- with .Values.containerSecurityContext }}
+  {{- toYaml . | nindent 2 }}
+  {{- else }}
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities:
     drop:
       - ALL
+  {{- end }}
 {{- end }}
 
 {{/*
-A namespace with a quota refuses a pod without requests and limits. A job reserves no CPU, because the upgrade that scales a
-cluster down must also run when the nodes have taken all of it.
+A quota refuses a pod without requests and limits, and a LimitRange one with too small requests. But a job reserves less than a node,
+because it must also run when the nodes have taken most of their machines.
 */}}
 {{- define "raft-lite.jobContainer" -}}
 {{ include "raft-lite.container" . }}
 resources:
+  {{- with .Values.jobResources }}
+  {{- toYaml . | nindent 2 }}
+  {{- else }}
   requests:
-    cpu: 0
-    memory: 128Mi
+    cpu: 100m
+    memory: 256Mi
   {{- with .Values.resources.limits }}
   limits: {{- toYaml . | nindent 4 }}
   {{- end }}
+  {{- end }}
 {{- end }}
 
-{{/* The variables for TLS and tokens that raft-client reads. Takes the root and the name of a pod whose certificate to use. */}}
+{{/* The variables for TLS and tokens that raft-client reads. Takes the root, and the pod whose certificate to use, if any. */}}
 {{- define "raft-lite.credentials" -}}
 {{- $root := index . 0 }}
 {{- $pod := index . 1 }}
 {{- if include "raft-lite.tlsSecret" $root }}
+{{- if $pod }}
 - name: RAFT_TLS_CERT
   value: /etc/raft-lite/{{ ternary (print $pod ".pem") "tls.crt" $root.Values.tls.perPod }}
 - name: RAFT_TLS_KEY
   value: /etc/raft-lite/{{ ternary (print $pod ".key") "tls.key" $root.Values.tls.perPod }}
+{{- end }}
 - name: RAFT_TLS_CA
   value: /etc/raft-lite/{{ include "raft-lite.caFile" $root }}
 {{- end }}
@@ -133,11 +161,21 @@ resources:
 {{- end }}
 {{- end }}
 
+{{/* The pod whose certificate a job uses; empty if clients need none, because with that key a job could act as a member. */}}
+{{- define "raft-lite.clientPod" -}}
+{{ if eq (lower (toString (get .Values.settings "tls-clients"))) "required" }}{{ include "raft-lite.name" . }}-0{{ end }}
+{{- end }}
+
 {{/* The variables of a pod that runs only raft-client. */}}
 {{- define "raft-lite.clientEnv" -}}
 - name: RAFT_ENDPOINTS
   value: {{ include "raft-lite.url" . }}
-{{- include "raft-lite.credentials" (list . (print (include "raft-lite.name" .) "-0")) }}
+{{- include "raft-lite.credentials" (list . (include "raft-lite.clientPod" .)) }}
+{{- end }}
+
+{{/* A classic sidecar of Istio would keep a job from ending. A native one ends with it. */}}
+{{- define "raft-lite.clientAnnotations" -}}
+sidecar.istio.io/nativeSidecar: "true"
 {{- end }}
 
 {{/* The mounts and the volumes that raft-client needs. */}}
@@ -152,6 +190,28 @@ resources:
 {{- end }}
 
 {{- define "raft-lite.clientVolumes" -}}
+{{- $tls := include "raft-lite.tlsSecret" . }}
+{{- if or (not $tls) (include "raft-lite.clientPod" .) -}}
+{{ include "raft-lite.nodeVolumes" . }}
+{{- else -}}
+- name: tmp
+  emptyDir: {}
+- name: secrets
+  projected:
+    defaultMode: 288
+    sources:
+      - secret:
+          name: {{ quote $tls }}
+          items: [{key: {{ include "raft-lite.caFile" . }}, path: {{ include "raft-lite.caFile" . }}}]
+      {{- with .Values.tokens.secret }}
+      - secret:
+          name: {{ quote . }}
+          items: [{key: ops.token, path: ops.token}]
+      {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "raft-lite.nodeVolumes" -}}
 - name: tmp
   emptyDir: {}
 {{- with list (include "raft-lite.tlsSecret" .) .Values.tokens.secret | compact | uniq }}

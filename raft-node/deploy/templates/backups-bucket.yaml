@@ -17,7 +17,8 @@ spec:
       activeDeadlineSeconds: 7200
       template:
         metadata:
-          labels: {{- include "raft-lite.labels" . | nindent 12 }}
+          labels: {{- include "raft-lite.podLabels" . | nindent 12 }}
+          annotations: {{- include "raft-lite.clientAnnotations" . | nindent 12 }}
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false

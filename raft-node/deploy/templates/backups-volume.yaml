@@ -22,7 +22,8 @@ spec:
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ $name }}-verify-backups
+  {{- /* The name of a CronJob has at most 52 characters. */}}
+  name: {{ print $name "-verify-backups" | trunc 52 | trimSuffix "-" }}
   labels: {{- include "raft-lite.labels" . | nindent 4 }}
 spec:
   schedule: "17 6 * * *"
@@ -33,6 +34,11 @@ spec:
       # A check that hangs on the share must fail. Else it would keep all later ones from starting.
       activeDeadlineSeconds: 7200
       template:
+        metadata:
+          labels:
+            {{- include "raft-lite.podLabels" . | nindent 12 }}
+            # A sidecar would keep the job from ending, and the job needs no network.
+            sidecar.istio.io/inject: "false"
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false

@@ -24,7 +24,7 @@ spec:
     metadata:
       labels:
         app: {{ $name }}
-        {{- include "raft-lite.labels" . | nindent 8 }}
+        {{- include "raft-lite.podLabels" . | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -33,8 +33,13 @@ spec:
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       {{- include "raft-lite.pod" . | nindent 6 }}
-      {{- if .Values.separateMachines }}
+      {{- $affinity := .Values.affinity | default dict }}
+      {{- if or $affinity .Values.separateMachines }}
       affinity:
+        {{- with $affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if and .Values.separateMachines (not $affinity.podAntiAffinity) }}
         podAntiAffinity:
           # Two nodes on one machine would fail together, and be a majority.
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -42,6 +47,7 @@ spec:
               labelSelector:
                 matchLabels:
                   app: {{ $name }}
+        {{- end }}
       {{- end }}
       # The spread over zones is only preferred, because not every machine has the label.
       topologySpreadConstraints:
@@ -54,7 +60,16 @@ spec:
       containers:
         - name: node
           {{- include "raft-lite.container" . | nindent 10 }}
-          command: [raft-pod, start, {{ include "raft-lite.url" . | quote }}]
+          # The settings are here, because an upgrade replaces the command as a whole. Helm 3 keeps the variables of one that has failed.
+          command:
+            - env
+            {{- range $key, $value := .Values.settings }}
+            {{- /* Helm would print a large number as 1e+06. */}}
+            - {{ print "RAFT_" ($key | upper | replace "-" "_") "=" (ternary $value (toJson $value) (kindIs "string" $value)) | quote }}
+            {{- end }}
+            - raft-pod
+            - start
+            - {{ include "raft-lite.url" . | quote }}
           lifecycle:
             preStop:
               exec:
@@ -123,10 +138,10 @@ spec:
             - name: RAFT_BACKUPS
               value: /backups
             {{- end }}
-            {{- range $key, $value := .Values.settings }}
-            - name: RAFT_{{ $key | upper | replace "-" "_" }}
-              {{- /* Helm would print a large number as 1e+06. */}}
-              value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
+            {{- with get .Values.settings "tls-key-password-file" }}
+            # For raft-client in the pod too.
+            - name: RAFT_TLS_KEY_PASSWORD_FILE
+              value: {{ quote . }}
             {{- end }}
           ports:
             - name: tcp-raft
@@ -165,7 +180,7 @@ spec:
               mountPath: /backups
             {{- end }}
       volumes:
-        {{- include "raft-lite.clientVolumes" . | nindent 8 }}
+        {{- include "raft-lite.nodeVolumes" . | nindent 8 }}
         {{- if .Values.backups.volume.size }}
         - name: backups
           persistentVolumeClaim:

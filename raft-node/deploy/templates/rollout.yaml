@@ -1,11 +1,14 @@
 {{- /*
-Before an upgrade, one job removes the members that it will scale away. After it, another restarts the pods.
-Their permissions are hooks too, so that they exist only during an upgrade.
+Before an upgrade, one job removes the members that it will scale away. After it, another restarts the pods, and waits until all
+are ready. That one also follows an installation, because Helm itself does not wait for a StatefulSet with OnDelete.
+Their permissions are hooks too, so that they exist only meanwhile.
+
+Argo CD would run the second job only once the pods are healthy, which a broken pod is not until that job has replaced it.
 */}}
 {{- if .Values.rollout.enabled }}
 {{- $name := include "raft-lite.name" . }}
 {{- $before := "pre-upgrade,pre-rollback" }}
-{{- $after := "post-upgrade,post-rollback" }}
+{{- $after := "post-install,post-upgrade,post-rollback" }}
 
 {{- /* Shrinking also visits pods beyond the new number, and a rollback renders nothing again. So allow the largest number of the schema. */}}
 {{- $pods := list }}
@@ -23,6 +26,7 @@ metadata:
   annotations:
     helm.sh/hook: {{ $before }},{{ $after }}
     helm.sh/hook-weight: "-1"
+    argocd.argoproj.io/hook: PreSync,Sync
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- if eq $kind "Role" }}
 rules:
@@ -62,6 +66,7 @@ metadata:
   labels: {{- include "raft-lite.labels" $ | nindent 4 }}
   annotations:
     helm.sh/hook: {{ $events }}
+    argocd.argoproj.io/hook: {{ eq $command "shrink" | ternary "PreSync" "Sync" }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
@@ -72,7 +77,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "raft-lite.labels" $ | nindent 8 }}
+        {{- include "raft-lite.podLabels" $ | nindent 8 }}
         # A sidecar would keep the job from ending, and the job calls only Kubernetes.
         sidecar.istio.io/inject: "false"
     spec:

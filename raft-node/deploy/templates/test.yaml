@@ -2,8 +2,9 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "raft-lite.name" . }}-test
-  labels: {{- include "raft-lite.labels" . | nindent 4 }}
+  labels: {{- include "raft-lite.podLabels" . | nindent 4 }}
   annotations:
+    {{- include "raft-lite.clientAnnotations" . | nindent 4 }}
     helm.sh/hook: test
     # The pod stays until the next test, so that "helm test --logs" can read it.
     helm.sh/hook-delete-policy: before-hook-creation

@@ -3,12 +3,17 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.raftlite.common.Release;
+import io.raftlite.node.config.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,7 +57,8 @@ class ChartTest {
         String text = Files.readString(file);
         StringBuilder rendered = new StringBuilder(text.substring(0, text.indexOf("---\n")));
         for (String template : templates.split(" ", -1)) {
-            rendered.append(Chart.render("raft-lite", values, "--show-only=templates/" + template + ".yaml"));
+            rendered.append(Chart.render(
+                    "raft-lite", values, "--set=image.tag=latest", "--show-only=templates/" + template + ".yaml"));
         }
         if (Boolean.getBoolean(REWRITE)) {
             Files.writeString(file, rendered);
@@ -123,10 +129,96 @@ class ChartTest {
                 "settings: {backup-keep: 10000000, lease-reads: true, election-timeout: 1s}\nheap: 1g\njavaOptions: -Da=b\n");
 
         assertThat(Chart.render("orders", "--values=" + values, "--set=insecure=true"))
-                .containsPattern("RAFT_BACKUP_KEEP\\s+value: \"10000000\"")
-                .containsPattern("RAFT_LEASE_READS\\s+value: \"true\"")
-                .containsPattern("RAFT_ELECTION_TIMEOUT\\s+value: \"1s\"")
+                .contains(
+                        "- \"RAFT_BACKUP_KEEP=10000000\"",
+                        "- \"RAFT_LEASE_READS=true\"",
+                        "- \"RAFT_ELECTION_TIMEOUT=1s\"")
                 .containsPattern("RAFT_NODE_JAVA_OPTS\\s+value: \"-Xmx1g -Da=b\"");
+    }
+
+    @Test
+    void the_schema_names_the_settings_of_a_node() throws Exception {
+        JsonObject schema = JsonParser.parseString(Files.readString(Chart.DIRECTORY.resolve("values.schema.json")))
+                .getAsJsonObject();
+
+        assertThat(schema.getAsJsonObject("properties")
+                        .getAsJsonObject("settings")
+                        .getAsJsonObject("propertyNames")
+                        .getAsJsonArray("enum"))
+                .map(JsonElement::getAsString)
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(Setting.values()).map(Setting::key).toList());
+    }
+
+    @Test
+    void the_image_is_that_of_the_chart_unless_a_tag_is_given() throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING)).contains("image: \"raft-lite:" + Release.version() + "\"");
+        assertThat(Chart.render("orders", EVERYTHING, "--set=image.tag=mine"))
+                .doesNotContain("raft-lite:" + Release.version());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nodes", "rollout", "test", "backups-bucket", "backups-volume"})
+    void each_pod_takes_the_values_that_a_namespace_may_demand(String template) throws Exception {
+        String objects = Chart.render(
+                "orders",
+                EVERYTHING,
+                "--set=podLabels.team=shop,priorityClassName=high,podSecurityContext.runAsNonRoot=true",
+                "--set=containerSecurityContext.privileged=false,jobResources.requests.cpu=250m",
+                "--show-only=templates/" + template + ".yaml");
+
+        assertThat(objects)
+                .contains("team: shop", "priorityClassName: \"high\"", "privileged: false", "cpu: 250m")
+                .doesNotContain("10001", "readOnlyRootFilesystem");
+    }
+
+    @Test
+    void an_affinity_is_added_to_that_for_separate_machines() throws Exception {
+        String rule = "--set=affinity.%s.preferredDuringSchedulingIgnoredDuringExecution[0].weight=1";
+
+        assertThat(Chart.render("orders", EVERYTHING, rule.formatted("nodeAffinity")))
+                .contains("nodeAffinity:", "kubernetes.io/hostname");
+        assertThat(Chart.render("orders", EVERYTHING, rule.formatted("podAntiAffinity")))
+                .containsOnlyOnce("podAntiAffinity:")
+                .doesNotContain("kubernetes.io/hostname");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"test", "backups-bucket"})
+    void a_job_gets_the_key_of_the_members_only_if_clients_need_a_certificate(String template) throws Exception {
+        String only = "--show-only=templates/" + template + ".yaml";
+
+        assertThat(Chart.render("orders", EVERYTHING, only))
+                .contains("items: [{key: ca.crt, path: ca.crt}]", "items: [{key: ops.token, path: ops.token}]")
+                .doesNotContain("RAFT_TLS_KEY");
+        assertThat(Chart.render("orders", EVERYTHING, only, "--set=settings.tls-clients=required"))
+                .contains("RAFT_TLS_KEY")
+                .doesNotContain("items:");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backups-bucket", "backups-volume"})
+    void the_longest_name_fits_a_cron_job(String template) throws Exception {
+        String objects = Chart.render(
+                "orders", EVERYTHING, "--set=name=" + "a".repeat(45), "--show-only=templates/" + template + ".yaml");
+
+        assertThat(objects).containsPattern("kind: CronJob\nmetadata:\n(  #.*\n)?  name: a{45}-[a-z]{1,6}\n");
+    }
+
+    @Test
+    void an_alias_needs_a_name() throws Exception {
+        Files.createSymbolicLink(
+                Files.createDirectory(directory.resolve("charts")).resolve("raft-lite"), Chart.DIRECTORY);
+        Files.writeString(
+                directory.resolve("Chart.yaml"),
+                "{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: raft-lite, alias: locks, version: %s}]}"
+                        .formatted(Release.version()));
+        String command = "helm template shop '" + directory + "' --kube-version=1.34.0 --set=locks.insecure=true";
+
+        assertThatIOException()
+                .isThrownBy(() -> SystemCommand.run("sh", "-c", command))
+                .withMessageContaining("set locks.name");
+        assertThat(SystemCommand.run("sh", "-c", command + ",locks.name=locks")).contains("serviceName: locks-nodes");
     }
 
     @Test
@@ -144,7 +236,8 @@ class ChartTest {
                                         "[raft-rollout, shrink, orders-raft-lite, \"4\"]"),
                         job -> assertThat(job)
                                 .contains(
-                                        "hook: post-upgrade,post-rollback\n",
+                                        "helm.sh/hook: post-install,post-upgrade,post-rollback\n",
+                                        "argocd.argoproj.io/hook: Sync\n",
                                         "[raft-rollout, restart, orders-raft-lite]"));
     }
 
@@ -194,6 +287,8 @@ class ChartTest {
         tls.secret=a,tls.issuer.name=b     | not both
         tls.perPod=true                    | set that too
         settings.groups=true               | use the value groups
+        settings.log-fromat=json           | log-fromat
+        podLabels.app=shop                 | app
         settings.peers=A                   | remove it
         """)
     void a_wrong_value_is_refused_and_named(String values, String message) {
