@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
@@ -25,8 +26,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Runs the examples of the page with ShedLock and Spring Integration. */
 class SpringLocksTest {
@@ -92,6 +95,35 @@ class SpringLocksTest {
         late.unlock();
 
         assertThat(provider.lock(job("slow", HOUR, Duration.ZERO))).isEmpty();
+    }
+
+    @Test
+    void shedlock_job_that_ends_during_the_shutdown_releases_its_lock() throws Exception {
+        CompletableFuture<Void> stopping = new CompletableFuture<>();
+        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler() {
+            @Override
+            public void shutdown() {
+                stopping.complete(null);
+                super.shutdown();
+            }
+        };
+        scheduler.setWaitForTasksToCompleteOnShutdown(true);
+        scheduler.setAwaitTerminationMillis(MINUTE.toMillis());
+        LockConfiguration billing = job("billing", HOUR, Duration.ZERO);
+        try (var context = new AnnotationConfigApplicationContext()) {
+            context.registerBean(ThreadPoolTaskScheduler.class, () -> scheduler);
+            context.registerBean(RaftClient.class, cluster::client);
+            context.registerBean(examples.loadClass("RaftLockProvider"));
+            context.refresh();
+            SimpleLock lock = context.getBean(LockProvider.class).lock(billing).orElseThrow();
+            scheduler.execute(() -> {
+                stopping.join();
+                lock.unlock();
+            });
+        }
+
+        assertThat(((LockProvider) example("RaftLockProvider", client)).lock(billing))
+                .isPresent();
     }
 
     @Test
