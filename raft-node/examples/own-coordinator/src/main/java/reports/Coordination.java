@@ -10,6 +10,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
@@ -18,6 +21,8 @@ import org.springframework.context.annotation.Configuration;
 /** The node and the client. Spring closes beans in the reverse order, so the client is closed before its node. */
 @Configuration
 class Coordination {
+    private static final Logger logger = LoggerFactory.getLogger(Coordination.class);
+
     @Bean
     @ConditionalOnProperty("raft.id") // an instance without RAFT_ID is only a client
     NodeConfig config() {
@@ -44,7 +49,13 @@ class Coordination {
         if (node.isEmpty()) {
             return RaftClient.connect(endpoints);
         }
-        node.get().ready().get(5, MINUTES); // the first start waits for the other instances
+        logger.info(
+                "waits for a leader among {}; the first start needs all instances",
+                node.get().config().members());
+        CompletableFuture<Void> ready = node.get().ready();
+        // Spring does not stop while it creates a bean, so a signal must end the wait.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> ready.cancel(false)));
+        ready.get(5, MINUTES);
         return RaftClient.connect(List.of(node.get().config().advertise()));
     }
 }

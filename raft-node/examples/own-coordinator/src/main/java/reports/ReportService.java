@@ -8,10 +8,14 @@ import io.raftlite.client.recipes.WorkDivision;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -29,6 +33,7 @@ public class ReportService {
     }
 
     @Bean
+    @Lazy
     LeaderElection reporter(RaftClient client, CachedKeys settings, @Value("${raft.id:a client}") String instance) {
         return new LeaderElection(client, "jobs/reports", instance, token -> {
             while (true) { // the thread is interrupted when this instance no longer leads
@@ -39,6 +44,7 @@ public class ReportService {
     }
 
     @Bean
+    @Lazy
     WorkDivision billing(RaftClient client, @Value("${raft.id:${HOSTNAME:a client}}") String instance) {
         Archive archive = new Archive(client);
         return new WorkDivision(client, "jobs/billing", instance, PARTS, (part, token) -> {
@@ -50,12 +56,20 @@ public class ReportService {
         });
     }
 
+    @Bean
+    ApplicationListener<ApplicationReadyEvent> beginWork(BeanFactory beans) {
+        return _ -> {
+            beans.getBean(LeaderElection.class);
+            beans.getBean(WorkDivision.class);
+        };
+    }
+
     private static String topic(CachedKeys settings) {
         return settings.get("config/topic").orElse("everything");
     }
 
     @RestController
-    record Routes(RaftClient client, CachedKeys settings, WorkDivision billing) {
+    record Routes(RaftClient client, CachedKeys settings) {
         @GetMapping("/topic")
         String currentTopic() {
             return topic(settings);
@@ -63,7 +77,8 @@ public class ReportService {
 
         @GetMapping("/billers/{customer}")
         String biller(@PathVariable String customer) {
-            return billing.owner(WorkDivision.partOf(customer, PARTS)).orElse("nobody at the moment");
+            return WorkDivision.owner(client, "jobs/billing", WorkDivision.partOf(customer, PARTS))
+                    .orElse("nobody at the moment");
         }
 
         @PostMapping("/invoices/{customer}")

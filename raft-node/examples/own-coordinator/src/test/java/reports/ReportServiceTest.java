@@ -32,16 +32,13 @@ class ReportServiceTest {
     RaftClient client;
 
     @Autowired
-    LeaderElection reporter;
-
-    @Autowired
     ReportService.Routes routes;
 
     @Test
     void the_only_instance_runs_the_job() {
-        await().atMost(1, MINUTES).until(reporter::isLeading);
-
-        assertThat(LeaderElection.leader(client, "jobs/reports")).contains("A");
+        await().atMost(1, MINUTES)
+                .untilAsserted(() -> assertThat(LeaderElection.leader(client, "jobs/reports"))
+                        .contains("A"));
     }
 
     @Test

@@ -17,7 +17,7 @@ import javax.tools.ToolProvider;
 final class JavaPrograms {
     static final Path EXAMPLES = Jars.root().resolve("raft-node/examples");
 
-    private static final Pattern CLASS = Pattern.compile("^(?:public )?class (\\w+)", Pattern.MULTILINE);
+    private static final Pattern CLASS = Pattern.compile("^(?:public )?(?:class|record) (\\w+)", Pattern.MULTILINE);
 
     private final Path directory;
     private final List<String> names = new ArrayList<>();

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -117,11 +118,11 @@ class SpringBootTest {
         String alone = page.blocks("properties")
                 .get(0)
                 .lines()
-                .filter(line -> !line.matches("raft\\.members\\.[BC]=.*"))
+                .filter(line -> !line.matches("raft\\.members\\.[bc]=.*"))
                 .collect(Collectors.joining("\n"));
         Files.writeString(directory.resolve("application.properties"), alone);
         int port = FreePorts.next();
-        try (RunningProcess service = run("com.example.CounterService", "--raft.id=A", "--server.port=" + port)) {
+        try (RunningProcess service = run("com.example.CounterService", "--raft.id=a", "--server.port=" + port)) {
             service.awaitLine("its start", line -> line.contains("Started CounterService"));
 
             assertThat(send(port, "/count", "amount=5")).isEqualTo("5");
@@ -130,9 +131,9 @@ class SpringBootTest {
             Awaitility.await()
                     .atMost(RunningProcess.LIMIT)
                     .until(() -> send(port, "/actuator/health/readiness").contains("UP"));
-            assertThat(send(port, "/actuator/prometheus")).contains("raft_term{cluster=\"counters\",node=\"A\"}");
+            assertThat(send(port, "/actuator/prometheus")).contains("raft_term{cluster=\"counters\",node=\"a\"}");
             service.signal("TERM");
-            service.awaitLine("the end of the member", line -> line.contains("A [STATE] stops"));
+            service.awaitLine("the end of the member", line -> line.contains("a [STATE] stops"));
             assertThat(service.awaitExit(RunningProcess.LIMIT)).isEqualTo(143);
         }
     }
@@ -180,6 +181,48 @@ class SpringBootTest {
             assertThat(send(PORT, "/submit", "{\"command\":\"SET x=1\"}")).contains("\"result\":\"OK\"");
             assertThat(send(PORT, "/metrics")).contains("raft_store_keys{cluster=\"raft\",node=\"A\"} 1.0");
         }
+    }
+
+    @Test
+    void a_coordinator_names_the_instances_that_it_waits_for_and_stops_when_asked(@TempDir Path own) throws Exception {
+        String absent = "http://localhost:" + FreePorts.next();
+
+        try (RunningProcess service = runCoordinator(own, ",B=" + absent)) {
+            service.awaitLine(
+                    "what it waits for", line -> line.contains("waits for a leader") && line.contains(absent));
+            service.signal("TERM");
+
+            assertThat(service.awaitExit(RunningProcess.LIMIT)).isEqualTo(143);
+        }
+    }
+
+    @Test
+    void a_coordinator_begins_its_work_only_when_it_has_started(@TempDir Path own) throws Exception {
+        try (RunningProcess service = runCoordinator(own, "")) {
+            service.awaitLine("the leader's work", line -> line.contains("reports on"));
+            service.awaitLine("the divided work", line -> line.contains("bills part"));
+
+            assertThat(service.text().lines().takeWhile(line -> !line.contains("Started ReportService")))
+                    .noneMatch(line -> line.matches(".*Creating shared instance .*'(reporter|billing)'"))
+                    .anyMatch(line -> line.matches(".*Creating shared instance .*'settings'"));
+        }
+    }
+
+    private static RunningProcess runCoordinator(Path own, String otherPeers) throws IOException {
+        JavaPrograms.compileExample("own-coordinator", List.of(), classPath, own);
+        String port = Integer.toString(FreePorts.next());
+        List<String> command = Jars.quickJava(
+                "-cp",
+                own + File.pathSeparator + classPath,
+                "reports.ReportService",
+                "--server.address=127.0.0.1",
+                "--server.port=0",
+                "--spring.config.name=none",
+                "--logging.level.org.springframework.beans.factory.support=DEBUG");
+        return RunningProcess.start(
+                own,
+                command,
+                Map.of("RAFT_ID", "A", "RAFT_PORT", port, "RAFT_PEERS", "A=http://localhost:" + port + otherPeers));
     }
 
     private static RunningProcess run(String program, String... arguments) {
