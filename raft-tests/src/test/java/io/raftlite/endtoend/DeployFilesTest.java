@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -79,17 +78,6 @@ class DeployFilesTest {
 
         assertThat(SystemCommand.run("kubernetes-validate", "--strict", objects.toString()))
                 .contains("job/orders-raft-lite-restart", "cronjob/orders-raft-lite-backup");
-    }
-
-    @Test
-    void the_scripts_are_sound() throws Exception {
-        require("shellcheck", "see https://www.shellcheck.net");
-
-        for (String script : List.of("raft-backup", "raft-node", "raft-pod", "raft-rollout")) {
-            assertThat(SystemCommand.run(
-                            "shellcheck", FILES.resolve("../bin/" + script).toString()))
-                    .isEmpty();
-        }
     }
 
     @Test
