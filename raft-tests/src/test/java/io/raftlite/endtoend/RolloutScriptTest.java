@@ -40,7 +40,8 @@ class RolloutScriptTest {
             exit 1
         fi
         case $* in
-            "get statefulset"*not-found*) grep -c . pods || : ;;
+            "get statefulset typo"*not-found*) ;;
+            "get statefulset"*"jsonpath={.spec.replicas}") grep -c . pods || : ;;
             "get statefulset"*) echo "shop $(grep -c . pods) 2 $(cat observed) new" ;;
             "get pods"*) cat pods ;;
             exec*"health --all"*restarts) [ ! -f unhealthy ] || { echo "degraded: raft-1 lags"; exit 3; } ;;
@@ -183,7 +184,7 @@ class RolloutScriptTest {
         shrink raft 3 | get statefulset | 0 removes 3, 3 may return
         shrink raft 3 | get pods        | 0 removes 3, 3 may return
         shrink raft 3 | raft-pod remove | 0 removes 3, 3 may return
-        shrink raft 3 | /data/left      | 0 removes 3, 0 removes 3, 3 may return
+        shrink raft 3 | /data/left      | 0 removes 3, 3 may return
         """)
     void one_failed_request_to_kubernetes_is_repeated(String command, String request, String actions) throws Exception {
         givenPods("ready ready ready ready");
@@ -213,7 +214,27 @@ class RolloutScriptTest {
 
         assertThat(actions()).isEmpty();
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.output()).contains("leader changed", "Kubernetes has not responded");
+        assertThat(result.output()).contains("leader changed", "kubectl has failed");
+    }
+
+    @Test
+    void a_pod_on_a_dead_machine_is_removed_although_it_cannot_be_told() throws Exception {
+        givenPods("ready ready ready ready");
+        Files.writeString(directory.resolve("fails"), "^exec raft-3\n");
+        Files.createFile(directory.resolve("keeps-failing"));
+
+        assertThat(scripts.succeed("raft-rollout shrink raft 3")).contains("raft-3 does not run or cannot write");
+        assertThat(actions()).isEqualTo("0 removes 3");
+    }
+
+    @Test
+    void a_wrong_name_is_refused_at_once() throws Exception {
+        scripts.set("ROLLOUT_TIMEOUT", "3600");
+
+        ScriptRunner.Result result = scripts.run("raft-rollout restart typo");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains("there is no StatefulSet typo");
     }
 
     @Test
