@@ -42,6 +42,16 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftNeverScraped", alertstate="firing", job="raft-lite-nodes", namespace="shop", severity="page"}', value: 1}
 
+  # Its only cluster refuses its token: one alert.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="raft", instance="A"}', values: "0x30"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftNeverScraped", alertstate="firing", job="raft", severity="page"}', value: 1}
+
   # Prometheus has found no node at all. The cases below that have no raft_has_leader leave this alert out.
   - interval: 1m
     input_series:
