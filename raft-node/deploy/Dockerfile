@@ -1,5 +1,6 @@
 # The image of a node, made from the archive of `mvn package`:
 #   docker build -t raft-lite -f raft-node/deploy/Dockerfile raft-node/target
+# The chart asks for its own version as the tag, and the plain manifests for "latest".
 # One node, for programs on this machine:
 #   docker run --detach --name raft --stop-timeout 35 --publish 127.0.0.1:5000:5000 --volume raft:/data raft-lite --id A --insecure
 # Three nodes: compose.yaml beside this file. An image needs one writable directory, /data, and no other.

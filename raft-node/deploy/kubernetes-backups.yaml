@@ -37,9 +37,8 @@ spec:
       template:
         metadata:
           labels:
+            app.kubernetes.io/instance: raft-lite
             app.kubernetes.io/name: raft-lite
-            app.kubernetes.io/instance: "raft-lite"
-            # A sidecar would keep the job from ending, and the job needs no network.
             sidecar.istio.io/inject: "false"
         spec:
           restartPolicy: Never

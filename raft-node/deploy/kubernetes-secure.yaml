@@ -115,10 +115,7 @@ spec:
             capabilities:
               drop:
                 - ALL
-          # The settings are here, because an upgrade replaces the command as a whole. Helm 3 keeps the variables of one that has failed.
           command:
-            - env
-            - "RAFT_DRAIN=5s"
             - raft-pod
             - start
             - "https://raft-lite:5000"
@@ -174,6 +171,9 @@ spec:
               value: /etc/raft-lite/tokens.txt
             - name: RAFT_BACKUPS
               value: /backups
+            # After SIGTERM, a node serves for this long, until the service has dropped it.
+            - name: RAFT_DRAIN
+              value: "5s"
           ports:
             - name: tcp-raft
               containerPort: 5000

@@ -1,4 +1,4 @@
-# With these values, the chart renders kubernetes-secure.yaml and kubernetes-backups.yaml.
+# With these values and the image tag "latest", the chart renders kubernetes-secure.yaml and kubernetes-backups.yaml.
 # For kubernetes.yaml, it needs only clusterName and insecure. To move such a cluster to Helm, see docs/earlier-releases.md.
 clusterName: raft
 tls:

@@ -120,10 +120,7 @@ spec:
             capabilities:
               drop:
                 - ALL
-          # The settings are here, because an upgrade replaces the command as a whole. Helm 3 keeps the variables of one that has failed.
           command:
-            - env
-            - "RAFT_DRAIN=5s"
             - raft-pod
             - start
             - "http://raft-lite:5000"
@@ -167,6 +164,9 @@ spec:
                 $(RAFT_ID).raft-lite-nodes.$(NAMESPACE).svc
             - name: RAFT_NODE_JAVA_OPTS
               value: "-Xmx768m"
+            # After SIGTERM, a node serves for this long, until the service has dropped it.
+            - name: RAFT_DRAIN
+              value: "5s"
           ports:
             - name: tcp-raft
               containerPort: 5000

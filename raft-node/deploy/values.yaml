@@ -1,7 +1,7 @@
 # The values of the chart. docs/reference/kubernetes.md has the commands.
 
-# The name of the StatefulSet and of the service, NAME below. A chart with an alias needs it. Another name is another cluster, without the data.
-# Empty for the name of the release if that contains "raft-lite", and else RELEASE-raft-lite.
+# The name of the StatefulSet and of the service, NAME below. Empty for that of the release; a chart with an alias needs its own.
+# It gets "-raft-lite" appended, unless it contains "raft-lite". Another name is another cluster, without the data.
 name: ""
 
 # The image that the Dockerfile builds. A published chart names the image of its own release here.
@@ -34,6 +34,7 @@ resources:
   limits:
     memory: 1280Mi
 # Those of the jobs and the test. Empty for a request of 100m and 256Mi, with the limits of a node.
+# A quota must leave room for one job beside the nodes, or Helm waits in vain.
 jobResources: {}
 
 # Whether the nodes run several Raft groups. Choose this before the first start.
@@ -46,9 +47,8 @@ clusterName: ""
 hosts: []
 
 # Further settings of the nodes, named as in "raft-node --help". For example: {log-format: json, election-timeout: 1s}
-settings:
-  # After SIGTERM, a node serves for this long, until the service has dropped it.
-  drain: 5s
+# The default of drain is 5s here. Only the node's process gets them, so "raft-node --print-config" in its pod does not show them.
+settings: {}
 
 # Whether the cluster may run without TLS and tokens. Every pod can then read and change everything.
 insecure: false
@@ -118,7 +118,8 @@ nodeSelector: {}
 tolerations: []
 podLabels: {}
 priorityClassName: ""
-# Empty for the user and group 10001. OpenShift chooses those itself: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+# Replaces the whole default, which is the user, group and fsGroup 10001 with the two fields of this example.
+# OpenShift chooses those numbers itself: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
 podSecurityContext: {}
-# Empty for a read-only file system, and no capabilities.
+# Replaces the whole default, which is a read-only file system, and no capabilities.
 containerSecurityContext: {}

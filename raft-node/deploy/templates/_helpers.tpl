@@ -1,6 +1,7 @@
-{{/* The name of the StatefulSet and of the service for clients. All other names begin with it. */}}
+{{/* The name of the StatefulSet and of the service for clients. All other names begin with it. The alerts look for "raft-lite" in it. */}}
 {{- define "raft-lite.name" -}}
-{{ .Values.name | default (ternary .Release.Name (print .Release.Name "-raft-lite") (contains "raft-lite" .Release.Name)) }}
+{{- $name := .Values.name | default .Release.Name -}}
+{{ ternary $name (print $name "-raft-lite") (contains "raft-lite" $name) }}
 {{- end }}
 
 {{- define "raft-lite.labels" -}}
@@ -13,6 +14,11 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- with .Values.podLabels }}
 {{ toYaml . }}
 {{- end }}
+{{- end }}
+
+{{/* Those of a job that calls no node. A sidecar of Istio would only keep it from ending. */}}
+{{- define "raft-lite.labelsWithoutSidecar" -}}
+{{ merge (dict "sidecar.istio.io/inject" "false") (include "raft-lite.podLabels" . | fromYaml) | toYaml }}
 {{- end }}
 
 {{/* The secret with the certificate; empty without TLS. */}}
@@ -44,13 +50,17 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- fail (printf "two aliases of this chart would have the same objects: set %s.name to a name of its own, or to %s if that cluster exists" .Chart.Name (include "raft-lite.name" .)) }}
 {{- end }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" (include "raft-lite.name" .)) }}
-{{- fail (printf "%s must begin with a letter, and have no dot and at most 45 characters: choose another name for the release" (include "raft-lite.name" .)) }}
+{{- fail (printf "%s must begin with a letter, and have no dot and at most 45 characters: choose another name for the release, or set name" (include "raft-lite.name" .)) }}
 {{- end }}
 {{- $limit := dig "limits" "memory" "" .Values.resources | toString }}
 {{- if regexMatch "^[0-9]+[MG]i?$" $limit }}
 {{- if ge (include "raft-lite.megabytes" .Values.heap | int) (include "raft-lite.megabytes" $limit | int) }}
 {{- fail (printf "a heap of %s does not fit into %s: raise resources.limits.memory to 512Mi above the heap, and the request with it" .Values.heap $limit) }}
 {{- end }}
+{{- end }}
+{{- $context := .Values.podSecurityContext | default dict }}
+{{- if and (hasKey $context "runAsUser") (not (hasKey $context "fsGroup")) }}
+{{- fail "podSecurityContext replaces all defaults: set its fsGroup too, or the nodes can read neither their volumes nor their secrets" }}
 {{- end }}
 {{- if and .Values.tls.secret .Values.tls.issuer.name }}
 {{- fail "set tls.secret or tls.issuer.name, not both" }}

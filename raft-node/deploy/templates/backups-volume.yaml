@@ -35,10 +35,7 @@ spec:
       activeDeadlineSeconds: 7200
       template:
         metadata:
-          labels:
-            {{- include "raft-lite.podLabels" . | nindent 12 }}
-            # A sidecar would keep the job from ending, and the job needs no network.
-            sidecar.istio.io/inject: "false"
+          labels: {{- include "raft-lite.labelsWithoutSidecar" . | nindent 12 }}
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false

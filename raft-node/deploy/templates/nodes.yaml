@@ -60,9 +60,11 @@ spec:
       containers:
         - name: node
           {{- include "raft-lite.container" . | nindent 10 }}
-          # The settings are here, because an upgrade replaces the command as a whole. Helm 3 keeps the variables of one that has failed.
           command:
+            {{- with .Values.settings }}
+            # The settings are here, because an upgrade replaces the command as a whole. Helm 3 keeps the variables of one that has failed.
             - env
+            {{- end }}
             {{- range $key, $value := .Values.settings }}
             {{- /* Helm would print a large number as 1e+06. */}}
             - {{ print "RAFT_" ($key | upper | replace "-" "_") "=" (ternary $value (toJson $value) (kindIs "string" $value)) | quote }}
@@ -138,6 +140,9 @@ spec:
             - name: RAFT_BACKUPS
               value: /backups
             {{- end }}
+            # After SIGTERM, a node serves for this long, until the service has dropped it.
+            - name: RAFT_DRAIN
+              value: "5s"
             {{- with get .Values.settings "tls-key-password-file" }}
             # For raft-client in the pod too.
             - name: RAFT_TLS_KEY_PASSWORD_FILE

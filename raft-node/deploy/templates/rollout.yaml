@@ -76,10 +76,7 @@ spec:
   ttlSecondsAfterFinished: 86400
   template:
     metadata:
-      labels:
-        {{- include "raft-lite.podLabels" $ | nindent 8 }}
-        # A sidecar would keep the job from ending, and the job calls only Kubernetes.
-        sidecar.istio.io/inject: "false"
+      labels: {{- include "raft-lite.labelsWithoutSidecar" $ | nindent 8 }}
     spec:
       restartPolicy: Never
       serviceAccountName: {{ $name }}-rollout

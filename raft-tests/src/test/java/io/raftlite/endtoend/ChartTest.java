@@ -172,6 +172,40 @@ class ChartTest {
                 .doesNotContain("10001", "readOnlyRootFilesystem");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        rollout        | sidecar.istio.io/inject: "false"
+        backups-volume | sidecar.istio.io/inject: "false"
+        backups-bucket | sidecar.istio.io/nativeSidecar: "true"
+        test           | sidecar.istio.io/nativeSidecar: "true"
+        """)
+    void no_sidecar_keeps_a_job_from_ending(String template, String mark) throws Exception {
+        String objects = Chart.render(
+                "orders",
+                EVERYTHING,
+                "--set-string=podLabels.sidecar\\.istio\\.io/inject=true",
+                "--show-only=templates/" + template + ".yaml");
+
+        assertThat(objects).contains(mark);
+        assertThat(objects.contains("inject: \"true\"")).isNotEqualTo(objects.contains("inject: \"false\""));
+    }
+
+    @Test
+    void argo_gives_both_jobs_their_permissions() throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING, "--show-only=templates/rollout.yaml")
+                        .lines()
+                        .map(String::strip))
+                .filteredOn(line -> line.startsWith("argocd"))
+                .map(line -> line.replace("argocd.argoproj.io/hook: ", ""))
+                .containsExactlyInAnyOrder("PreSync,Sync", "PreSync,Sync", "PreSync,Sync", "PreSync", "Sync");
+    }
+
+    @Test
+    void the_client_in_a_pod_gets_the_password_of_its_key() throws Exception {
+        assertThat(Chart.render("orders", EVERYTHING, "--set=settings.tls-key-password-file=/etc/raft-lite/password"))
+                .containsPattern("name: RAFT_TLS_KEY_PASSWORD_FILE\\s+value: \"/etc/raft-lite/password\"");
+    }
+
     @Test
     void an_affinity_is_added_to_that_for_separate_machines() throws Exception {
         String rule = "--set=affinity.%s.preferredDuringSchedulingIgnoredDuringExecution[0].weight=1";
@@ -200,9 +234,9 @@ class ChartTest {
     @CsvSource({"backups-bucket", "backups-volume"})
     void the_longest_name_fits_a_cron_job(String template) throws Exception {
         String objects = Chart.render(
-                "orders", EVERYTHING, "--set=name=" + "a".repeat(45), "--show-only=templates/" + template + ".yaml");
+                "orders", EVERYTHING, "--set=name=" + "a".repeat(35), "--show-only=templates/" + template + ".yaml");
 
-        assertThat(objects).containsPattern("kind: CronJob\nmetadata:\n(  #.*\n)?  name: a{45}-[a-z]{1,6}\n");
+        assertThat(objects).containsPattern("kind: CronJob\nmetadata:\n(  #.*\n)?  name: a{35}-raft-lite-[a-z]{1,6}\n");
     }
 
     @Test
@@ -218,7 +252,8 @@ class ChartTest {
         assertThatIOException()
                 .isThrownBy(() -> SystemCommand.run("sh", "-c", command))
                 .withMessageContaining("set locks.name");
-        assertThat(SystemCommand.run("sh", "-c", command + ",locks.name=locks")).contains("serviceName: locks-nodes");
+        assertThat(SystemCommand.run("sh", "-c", command + ",locks.name=locks"))
+                .contains("serviceName: locks-raft-lite-nodes");
     }
 
     @Test
@@ -289,6 +324,7 @@ class ChartTest {
         settings.groups=true               | use the value groups
         settings.log-fromat=json           | log-fromat
         podLabels.app=shop                 | app
+        podSecurityContext.runAsUser=2000  | fsGroup
         settings.peers=A                   | remove it
         """)
     void a_wrong_value_is_refused_and_named(String values, String message) {
