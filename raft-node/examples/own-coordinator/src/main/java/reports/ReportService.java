@@ -8,7 +8,7 @@ import io.raftlite.client.recipes.WorkDivision;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -57,10 +57,10 @@ public class ReportService {
     }
 
     @Bean
-    ApplicationListener<ApplicationReadyEvent> beginWork(BeanFactory beans) {
+    ApplicationListener<ApplicationReadyEvent> beginWork(ListableBeanFactory beans) {
         return _ -> {
-            beans.getBean(LeaderElection.class);
-            beans.getBean(WorkDivision.class);
+            beans.getBeansOfType(LeaderElection.class);
+            beans.getBeansOfType(WorkDivision.class);
         };
     }
 
