@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScalingTest {
     private static final Pattern STARTUP_PROBE = Pattern.compile("startupProbe:\\s+httpGet:\\s+path: (\\S+)");
     private static final Pattern VARIABLE = Pattern.compile("- name: (RAFT_\\w+)\\s+value: (/\\S+)");
-    private static final Pattern BOOTSTRAP = Pattern.compile("- name: RAFT_BOOTSTRAP\\s+value: (\\S+)");
     private static final String STOP = "raft-pod stop";
     private static final int FOUNDERS = 3;
 
@@ -52,13 +51,10 @@ class ScalingTest {
     private int service;
 
     private String startupProbe;
-    private String bootstrap;
 
     @BeforeEach
     void readManifests() throws IOException {
         String manifests = Files.readString(Jars.root().resolve("raft-node/deploy/kubernetes.yaml"));
-        bootstrap =
-                BOOTSTRAP.matcher(manifests).results().findFirst().orElseThrow().group(1);
         startupProbe = STARTUP_PROBE
                 .matcher(manifests)
                 .results()
@@ -102,7 +98,6 @@ class ScalingTest {
                 data.resolve("node").toString()));
         // Kubernetes gives a pod without the zone label an empty variable.
         environment.put("RAFT_ZONE", "");
-        environment.put("RAFT_BOOTSTRAP", bootstrap);
         environment.put("RAFT_GROUPS", String.valueOf(hasGroups));
         environment.putAll(securedVariables(pod));
         environment.put("RAFT_ENDPOINTS", url(pod));
