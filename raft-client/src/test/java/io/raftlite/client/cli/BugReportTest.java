@@ -109,6 +109,24 @@ class BugReportTest {
     }
 
     @Test
+    void node_with_groups_that_gave_no_status_is_asked_for_its_groups() throws Exception {
+        String groups = """
+            {"id":"A","name":"A","groups":[{"name":"orders","url":"URL/groups/orders","members":[{"id":"A","name":"A","url":"URL"}]}]}""";
+        first.on("/api/v1/status", FakeNode.broken())
+                .on("/api/v1/members", FakeNode.problem(400, "group-required", "not-applied", false))
+                .on(
+                        "/groups",
+                        new FakeNode.Response(
+                                200, groups.replace("URL", first.url().toString())))
+                .on("/groups/orders/api/v1/status", new FakeNode.Response(200, "{}"));
+        Path file = directory.resolve("report.zip");
+
+        assertThat(cli.run("doctor", "--bundle", file.toString())).as(cli::err).isZero();
+
+        assertThat(unzipped(file)).containsKey("raft-report/A/status/orders.json");
+    }
+
+    @Test
     void names_of_nodes_lead_nowhere_else_and_do_not_clash() throws Exception {
         serve("../../x", "../../x");
         Path file = directory.resolve("report.zip");
