@@ -23,7 +23,7 @@ class NamespaceNemesisTest {
     void what_clients_see_of_a_cluster_whose_packets_are_lost_is_linearizable() throws Exception {
         NamespaceNetwork.assumePossible();
         NemesisRun trial = new NemesisRun(directory);
-        try (RealCluster cluster = trial.cluster();
+        try (RealCluster cluster = trial.cluster("--insecure");
                 NamespaceNetwork network = new NamespaceNetwork(cluster.names())) {
             cluster.names().forEach(name -> cluster.runOn(name, network.host(name)));
             trial.run(cluster, network);

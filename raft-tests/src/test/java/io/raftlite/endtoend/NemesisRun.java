@@ -10,6 +10,7 @@ import io.raftlite.sim.Violation;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -40,8 +41,10 @@ final class NemesisRun {
     }
 
     /** Returns the cluster to test, with no node started. */
-    RealCluster cluster() {
-        return new RealCluster(directory, 3, "--snapshot-bytes", "50KB");
+    RealCluster cluster(String... options) {
+        List<String> all = new ArrayList<>(List.of("--snapshot-bytes", "50KB"));
+        all.addAll(List.of(options));
+        return new RealCluster(directory, 3, all.toArray(String[]::new));
     }
 
     /** Starts the cluster, runs clients and nemesis, and checks the results. */
