@@ -2,54 +2,58 @@ package io.raftlite.mutants;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Faults in founding logs, in creating, moving and deleting groups, and in restoring and recovering them. */
 final class LifecycleMutants {
     private static final String CATALOG = "node/catalog/";
 
-    /** Seeds that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time: the search goes on from 1. */
-    private static final Map<String, Long> KNOWN_SEEDS = Map.ofEntries(
-            Map.entry("a node moves its copy aside without a bar", 41L),
-            Map.entry("a node that must wait for all founders takes a majority", 38L),
-            Map.entry("a wiped founder ignores the calls of its members", 37L),
-            Map.entry("a wiped sole founder keeps its second cluster", 3271L),
-            Map.entry("a late founder founds its group again with a joiner's vote", 323L),
-            Map.entry("a founder that is added again founds its group again", 29L),
-            Map.entry("a delete ignores the id of its target", 103L),
-            Map.entry("a create ignores later deletes", 224L),
-            Map.entry("the catalog ignores the names of fixed groups", 167L),
-            Map.entry("a removed node keeps its deleted groups", 59L),
-            Map.entry("a name is used again while its deleted group may serve", 18L),
-            Map.entry("a report brings a deleted group back", 221L),
-            Map.entry("a lost majority returns without asking", 335L),
-            Map.entry("a stored plan does not isolate its survivor", 43L),
-            Map.entry("a survivor does not ask the lost nodes again", 22L),
-            Map.entry("a majority of the survivors elects the first leader", 245L),
-            Map.entry("a recovery ignores a move that only the catalog knows", 109L),
-            Map.entry("wiped founders of several voters go on", 193L),
-            Map.entry("a wiped founder takes its recovered cluster for another one", 1049L),
-            Map.entry("a log file that was cut passes for a crash", 14L),
-            Map.entry("a missing last log file passes for a shorter log", 64L),
-            Map.entry("a copy of a group that has moved stays open", 61L),
-            Map.entry("an old copy keeps the name of a later group", 16L),
-            Map.entry("an old copy of a deleted group stays open", 25L),
-            Map.entry("a restart opens a copy that the catalog has excluded", 34L),
-            Map.entry("a node forgets at a restart that its copy is outdated", 265L),
-            Map.entry("the keys of a backup get the time 0", 1L),
-            Map.entry("two logs from one backup begin at one index", 13L),
-            Map.entry("a command that a restore has undone gets its first result", 88L),
-            Map.entry("a delete is done while a quorum has its data", 18L),
-            Map.entry("a repair keeps what the leader knew of the old disk", 22L),
-            Map.entry("a recovered directory does not ask the members that it left out", 89L),
-            Map.entry("a restart lifts the hold of a recovery", 113L),
-            Map.entry("a lost majority with a leader overrules every proof", 16L),
-            Map.entry("old members do not forward a proof", 16L),
-            Map.entry("a restart makes a stored proof overrulable", 16L),
-            Map.entry("a reinstatement outranks later recoveries", 154L),
-            Map.entry("two recoveries of one image give the same proof", 17991515280688L),
-            Map.entry("a marked drill keeps the addresses of the old members", 16L),
-            Map.entry("a second plan keeps the orders of the first", 64L));
+    /** Plans that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time; see {@link #plans}. */
+    private static final Map<String, String> KNOWN_SEEDS = Map.ofEntries(
+            Map.entry("a recovered node asks only before it listens", "3737258"),
+            Map.entry("a move removes the old voter before it promotes the new one", "8"),
+            Map.entry("a removed member keeps its data", "9"),
+            Map.entry("a node moves its copy aside without a bar", "38"),
+            Map.entry("a node that must wait for all founders takes a majority", "38"),
+            Map.entry("a wiped founder ignores the calls of its members", "3271"),
+            Map.entry("a wiped sole founder keeps its second cluster", "3271"),
+            Map.entry("a late founder founds its group again with a joiner's vote", "323+12"),
+            Map.entry("a founder that is added again founds its group again", "29+2"),
+            Map.entry("a delete ignores the id of its target", "103+2"),
+            Map.entry("a create ignores later deletes", "224"),
+            Map.entry("the catalog ignores the names of fixed groups", "167+1"),
+            Map.entry("a removed node keeps its deleted groups", "59+1"),
+            Map.entry("a name is used again while its deleted group may serve", "37"),
+            Map.entry("a report brings a deleted group back", "221"),
+            Map.entry("a lost majority returns without asking", "335"),
+            Map.entry("a stored plan does not isolate its survivor", "1459"),
+            Map.entry("a survivor does not ask the lost nodes again", "22+2"),
+            Map.entry("a majority of the survivors elects the first leader", "249088"),
+            Map.entry("a recovery ignores a move that only the catalog knows", "95297"),
+            Map.entry("wiped founders of several voters go on", "15890"),
+            Map.entry("a wiped founder takes its recovered cluster for another one", "1049"),
+            Map.entry("a log file that was cut passes for a crash", "14"),
+            Map.entry("a missing last log file passes for a shorter log", "4285"),
+            Map.entry("a copy of a group that has moved stays open", "92749"),
+            Map.entry("an old copy keeps the name of a later group", "29"),
+            Map.entry("an old copy of a deleted group stays open", "43229"),
+            Map.entry("a restart opens a copy that the catalog has excluded", "34+2"),
+            Map.entry("a node forgets at a restart that its copy is outdated", "265"),
+            Map.entry("the keys of a backup get the time 0", "1+2"),
+            Map.entry("two logs from one backup begin at one index", "13"),
+            Map.entry("a command that a restore has undone gets its first result", "88"),
+            Map.entry("a delete is done while a quorum has its data", "18"),
+            Map.entry("a repair keeps what the leader knew of the old disk", "22+1"),
+            Map.entry("a recovered directory does not ask the members that it left out", "89+10"),
+            Map.entry("a restart lifts the hold of a recovery", "316037"),
+            Map.entry("a lost majority with a leader overrules every proof", "16"),
+            Map.entry("old members do not forward a proof", "16"),
+            Map.entry("a restart makes a stored proof overrulable", "294436"),
+            Map.entry("a reinstatement outranks later recoveries", "154"),
+            Map.entry("two recoveries of one image give the same proof", "294436"),
+            Map.entry("a marked drill keeps the addresses of the old members", "898237"),
+            Map.entry("a second plan keeps the orders of the first", "64+2"));
 
     private LifecycleMutants() {}
 
@@ -337,8 +341,19 @@ final class LifecycleMutants {
                         "an index is given out once"));
     }
 
+    /**
+     * Returns the plans to try when the known one has missed: in turn a variant of it, which has the settings that the fault needs,
+     * and a seed from 1 on.
+     */
+    static Stream<String> plans(Mutant mutant, long seeds) {
+        String known = mutant.scope().replaceFirst("\\+.*", "");
+        return LongStream.rangeClosed(1, seeds)
+                .mapToObj(Long::toString)
+                .flatMap(seed -> known.isEmpty() ? Stream.of(seed) : Stream.of(known + "+" + seed, seed));
+    }
+
     private static Mutant of(String name, String file, String old, String replacement, String breaks) {
-        String seed = Objects.toString(KNOWN_SEEDS.get(name), "");
+        String seed = KNOWN_SEEDS.getOrDefault(name, "");
         return new Mutant(name, file, old, replacement, breaks, Mutant.Finder.LIFECYCLE, seed);
     }
 }

@@ -151,11 +151,7 @@ class MutantsTest {
                 List.of(() -> runSeeds(mutant, "store", seed -> search.apply(ViolationSearch.STORE_SEED, seed), start));
             case LIFECYCLE ->
                 List.of(() -> runPlans(
-                        mutant,
-                        LifecycleRun::runner,
-                        mutated,
-                        LongStream.rangeClosed(1, 2 * SEEDS).mapToObj(Long::toString),
-                        start));
+                        mutant, LifecycleRun::runner, mutated, LifecycleMutants.plans(mutant, 2 * SEEDS), start));
             case CLIENT ->
                 List.of(() ->
                         runPlans(mutant, ClientRun::runner, mutated, ClientPlan.ofSeeds(1, SEEDS).stream(), start));
