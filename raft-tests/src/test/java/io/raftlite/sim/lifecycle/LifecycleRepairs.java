@@ -7,6 +7,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.node.NodeInternals;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.sim.KitInternals;
@@ -330,6 +331,12 @@ final class LifecycleRepairs {
             // Some operators move only the shared log, although the message says to move everything.
             boolean isWhole = host.damageThatRefusesStart().contains("whole directory") && random.happens(0.5);
             moveAside(host, isWhole ? MemoryVolume.DATA : Path.of(refused.group(refused.group(1) == null ? 2 : 1)));
+            return;
+        }
+        // A founder of a recovered cluster begins as one of the old cluster again. The doctor says to restart it.
+        GroupCopy root = host.copy(checker.root().name);
+        if (root != null && root.runs() && NodeInternals.isRecoveredElsewhere(root.node)) {
+            host.crash(0);
             return;
         }
         run.lateSenders().skipBar(host);
