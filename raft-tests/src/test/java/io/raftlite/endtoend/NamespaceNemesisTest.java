@@ -1,5 +1,6 @@
 package io.raftlite.endtoend;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,11 @@ class NamespaceNemesisTest {
         NemesisRun trial = new NemesisRun(directory);
         try (RealCluster cluster = trial.cluster("--insecure");
                 NamespaceNetwork network = new NamespaceNetwork(cluster.names())) {
-            cluster.names().forEach(name -> cluster.runOn(name, network.host(name)));
+            for (String name : cluster.names()) {
+                cluster.runOn(name, network.host(name));
+                // Beyond loopback, a node does not create its default directory.
+                Files.createDirectories(cluster.data(name));
+            }
             trial.run(cluster, network);
         }
     }
