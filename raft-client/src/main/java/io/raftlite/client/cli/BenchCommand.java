@@ -100,18 +100,19 @@ final class BenchCommand extends Subcommand {
     /** Runs the benchmark with one number of clients; returns the exit code. */
     private int bench(int number, CommandContext context, Optional<PrintWriter> lines) throws InterruptedException {
         Workload workload = new Workload(number, duration, warmup, size, keys, reads, rate);
-        LoadGenerator generator = new LoadGenerator(context.client(), workload);
         int[] second = new int[1];
-        LoadGenerator.Measurement all =
-                generator.run(warming -> printProgress(context, number, "warm-up", warming), measured -> {
-                    second[0]++;
-                    printProgress(context, number, second[0] + " s", measured);
-                    lines.ifPresent(
-                            out -> out.println(number + "," + second[0] + measured.format(",%.0f,%.3f,%.3f,%.3f,%d")));
-                });
-        context.print(json(number, all), result(number, all));
-        generator.finish(all, context);
-        return all.micros().getTotalCount() > 0 ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+        try (LoadGenerator generator = new LoadGenerator(context.client(), workload, context::note)) {
+            LoadGenerator.Measurement all =
+                    generator.run(warming -> printProgress(context, number, "warm-up", warming), measured -> {
+                        second[0]++;
+                        printProgress(context, number, second[0] + " s", measured);
+                        lines.ifPresent(out ->
+                                out.println(number + "," + second[0] + measured.format(",%.0f,%.3f,%.3f,%.3f,%d")));
+                    });
+            context.print(json(number, all), result(number, all));
+            generator.reportFailure(all, context);
+            return all.micros().getTotalCount() > 0 ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+        }
     }
 
     private static void printProgress(

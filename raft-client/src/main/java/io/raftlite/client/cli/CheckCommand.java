@@ -42,15 +42,21 @@ final class CheckCommand extends Subcommand {
     }
 
     private static int checkSpeed(CommandContext context) throws InterruptedException {
-        LoadGenerator generator = new LoadGenerator(context.client(), WORKLOAD);
-        LoadGenerator.Measurement measured = generator.run(second -> {}, second -> {});
+        try (LoadGenerator generator = new LoadGenerator(context.client(), WORKLOAD, context::note)) {
+            LoadGenerator.Measurement measured = generator.run(second -> {}, second -> {});
+            int exitCode = printVerdict(measured, context);
+            generator.reportFailure(measured, context);
+            return exitCode;
+        }
+    }
+
+    private static int printVerdict(LoadGenerator.Measurement measured, CommandContext context) {
         List<String> faults = faults(measured);
         String figures = measured.format("%.0f writes a second, p50 %.2f ms, p99 %.2f ms, %5$d failed");
         record Checked(boolean fast, String measured, List<String> faults) {}
         List<String> lines = new ArrayList<>(List.of((faults.isEmpty() ? "fast enough: " : "too slow: ") + figures));
         faults.forEach(fault -> lines.add("- " + fault));
         context.print(new Checked(faults.isEmpty(), figures, faults), lines);
-        generator.finish(measured, context);
         if (measured.micros().getTotalCount() == 0) {
             return ExitCode.UNAVAILABLE;
         }

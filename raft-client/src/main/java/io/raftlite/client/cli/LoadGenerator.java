@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,13 +21,13 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a {@link Workload} to a cluster, and measures throughput and latency.
+ * Sends a {@link Workload} to a cluster, and measures throughput and latency. Closing it removes the keys that it has written.
  *
  * <p>In a closed loop, each client sends its next command after the response to the previous one. At a fixed rate,
  * commands have scheduled times, and latency is measured from those, even if a command has to wait. Otherwise, a
  * cluster that stalls would get fewer commands and look better than it is ("coordinated omission").
  */
-final class LoadGenerator {
+final class LoadGenerator implements AutoCloseable {
     /** The measurements of a period: latencies in microseconds, and the number of failed commands. */
     record Measurement(Duration time, Histogram micros, long failures) {
         double perSecond() {
@@ -57,12 +58,14 @@ final class LoadGenerator {
     /** Added to the number of a key, so that all have the same number of digits. */
     private static final long KEY_DIGITS = 1_000_000_000_000L;
 
-    private static final Duration BACKOFF = Duration.ofMillis(20);
+    private static final Executor AFTER_BACKOFF =
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
     private static final int DELETE_BATCH_SIZE = 500;
 
     private final RaftClient client;
     private final Workload workload;
+    private final Consumer<String> notes;
     private final String value;
     private final Recorder recorder = new Recorder(MAX_MICROS, DIGITS);
     private final LongAdder failures = new LongAdder();
@@ -75,24 +78,25 @@ final class LoadGenerator {
     private volatile boolean stopping;
     private volatile @Nullable RaftClientException lastFailure;
 
-    LoadGenerator(RaftClient client, Workload workload) {
+    /** @param notes is told of keys that might be left */
+    LoadGenerator(RaftClient client, Workload workload, Consumer<String> notes) {
         this.client = client;
         this.workload = workload;
+        this.notes = notes;
         this.value = "v".repeat(workload.valueBytes());
     }
 
-    /** Reports the last failure if there were any in the measurement, and removes the keys. */
-    void finish(Measurement measured, CommandContext context) throws InterruptedException {
+    /** Reports the last failure if there were any in the measurement. */
+    void reportFailure(Measurement measured, CommandContext context) {
         RaftClientException failure = lastFailure;
         if (measured.failures() > 0 && failure != null) {
             context.printError(failure);
         }
-        removeKeys().ifPresent(context::note);
     }
 
     /**
      * Runs the load. The warm-up also measures and reports, so that this code is compiled before the measurement
-     * begins. An interrupt ends the load, and removes its keys.
+     * begins.
      *
      * @param warmingUp receives the figures of each second of the warm-up, which do not count
      * @param measuring receives the figures of each second of the measurement
@@ -110,39 +114,36 @@ final class LoadGenerator {
         }
         try {
             measure(workload.warmup(), warmingUp);
-            Measurement measured = measure(workload.duration(), measuring);
-            stopping = true;
-            return measured;
+            return measure(workload.duration(), measuring);
         } catch (InterruptedException signal) {
-            stopping = true;
-            var _ = removeKeys();
+            // After a signal, the JVM might exit before the removal can report a failure.
+            notes.accept("note: removes the keys that begin with " + prefix);
             throw signal;
+        } finally {
+            stopping = true;
         }
     }
 
-    /**
-     * Removes the written keys after the writes in flight have completed; takes a minute at most.
-     *
-     * @return a note if keys are left
-     */
-    Optional<String> removeKeys() throws InterruptedException {
+    /** Removes the written keys after the writes in flight have completed. It takes a minute at most, and an interrupt does not end it. */
+    @Override
+    public void close() {
         long deadlineNanos = System.nanoTime() + CLEANUP_TIMEOUT.toNanos();
         try {
             while (inFlight.get() > 0 && deadlineNanos - System.nanoTime() > 0) {
-                TimeUnit.MILLISECONDS.sleep(BACKOFF.toMillis());
+                CompletableFuture.runAsync(() -> {}, AFTER_BACKOFF).join();
             }
             while (deadlineNanos - System.nanoTime() > 0) {
                 List<KeyPage.Item> left = CommandContext.await(client.scan(prefix, "", DELETE_BATCH_SIZE))
                         .items();
                 if (left.isEmpty()) {
-                    return Optional.empty();
+                    return;
                 }
                 CommandContext.await(client.submit(
                         left.stream().map(KeyPage.Item::key).collect(Collectors.joining(" ", "DEL ", ""))));
             }
-            return Optional.of("note: there was no time to remove all keys that begin with " + prefix);
+            notes.accept("note: there was no time to remove all keys that begin with " + prefix);
         } catch (RaftClientException failure) {
-            return Optional.of("note: keys that begin with " + prefix + " may be left: " + failure.getMessage());
+            notes.accept("note: keys that begin with " + prefix + " may be left: " + failure.getMessage());
         }
     }
 
@@ -175,8 +176,7 @@ final class LoadGenerator {
                 loop(random);
             } else if (!stopping) {
                 // Back off, or a command that is refused at once would be retried in a busy loop.
-                CompletableFuture.delayedExecutor(BACKOFF.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> loop(random));
+                AFTER_BACKOFF.execute(() -> loop(random));
             }
         });
     }
@@ -199,6 +199,11 @@ final class LoadGenerator {
         String key = prefix
                 + String.valueOf(KEY_DIGITS + below(workload.keys(), random)).substring(1);
         inFlight.incrementAndGet();
+        // Checked after counting, so that no write can begin once the removal has seen none in flight.
+        if (stopping) {
+            inFlight.decrementAndGet();
+            return CompletableFuture.completedFuture(null);
+        }
         CompletableFuture<?> call = below(100, random) < workload.readPercent()
                 ? client.get(key)
                 : client.submit("SET " + key + "=" + value);

@@ -3,6 +3,7 @@ package io.raftlite.client.cli;
 import static io.raftlite.client.FakeNode.ok;
 import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,7 @@ class LoadGeneratorTest {
     private final FakeNode node = new FakeNode().on("/submit", ok("OK", 7, 2));
 
     private final CliRunner cli = new CliRunner(node.url());
+    private final List<String> notes = new ArrayList<>();
 
     @AfterEach
     void close() {
@@ -32,7 +35,8 @@ class LoadGeneratorTest {
     /** What completes after the warm-up is measured. So a measurement has some results, even if the machine stalls all through it. */
     private LoadGenerator.Measurement run(Workload load) throws InterruptedException {
         try (RaftClient client = FakeNode.connect(node.url())) {
-            return new LoadGenerator(client, load).run(warm -> awaitCommands(2 * load.clients()), second -> {});
+            return new LoadGenerator(client, load, notes::add)
+                    .run(warm -> awaitCommands(2 * load.clients()), second -> {});
         }
     }
 
@@ -63,7 +67,8 @@ class LoadGeneratorTest {
         try (RaftClient client = FakeNode.connect(node.url())) {
             Workload load = new Workload(2, Duration.ofMillis(100), Duration.ofMillis(100), 16, 10, 0, 0);
 
-            LoadGenerator.Measurement measured = new LoadGenerator(client, load).run(warm::add, counted::add);
+            LoadGenerator.Measurement measured =
+                    new LoadGenerator(client, load, notes::add).run(warm::add, counted::add);
 
             assertThat(warm).hasSize(1);
             assertThat(counted).hasSize(1);
@@ -102,6 +107,42 @@ class LoadGeneratorTest {
 
         assertThat(measured.failures()).isPositive();
         assertThat(measured.micros().getTotalCount()).isZero();
+    }
+
+    @Test
+    void signal_during_the_removal_of_the_keys_does_not_end_it() throws InterruptedException {
+        CountDownLatch responses = new CountDownLatch(1);
+        node.heldBy(responses)
+                .on(
+                        "/api/v1/kv",
+                        new FakeNode.Response(200, "{\"items\":[{\"key\":\"bench-1\",\"value\":\"v\",\"version\":3}]}"),
+                        new FakeNode.Response(200, "{\"items\":[]}"));
+        try (RaftClient client = FakeNode.connect(node.url())) {
+            try (LoadGenerator generator = new LoadGenerator(client, load(4, 0, 0), notes::add)) {
+                generator.run(warm -> {}, second -> {});
+                Thread.currentThread().interrupt();
+                responses.countDown();
+            }
+
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(node.received("/submit")).hasSize(5).last().asString().contains("DEL bench-1");
+        assertThat(notes).isEmpty();
+    }
+
+    @Test
+    void signal_names_the_keys_at_once_and_again_if_they_stay() {
+        node.on("/api/v1/kv", problem(403, "forbidden", "not-applied", false));
+
+        try (RaftClient client = FakeNode.connect(node.url());
+                LoadGenerator generator = new LoadGenerator(client, load(1, 0, 0), notes::add)) {
+            assertThatThrownBy(
+                            () -> generator.run(warm -> Thread.currentThread().interrupt(), second -> {}))
+                    .isInstanceOf(InterruptedException.class);
+            assertThat(notes).singleElement().asString().startsWith("note: removes the keys that begin with bench-");
+        }
+
+        assertThat(notes).last().asString().contains("may be left");
     }
 
     @Test
