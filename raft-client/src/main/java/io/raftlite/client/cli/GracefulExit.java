@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.RaftClientException;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -32,17 +33,14 @@ final class GracefulExit implements AutoCloseable {
         GracefulExit exit = new GracefulExit(Thread.currentThread()::interrupt);
         try (exit) {
             return work.run();
-        } catch (InterruptedException interruption) {
-            if (exit.isShuttingDown()) {
+        } catch (InterruptedException | RaftClientException.Unavailable failure) {
+            // The client's blocking calls report an interrupt as Unavailable. After a signal, the JVM sets the exit
+            // code itself.
+            if (exit.isShuttingDown) {
                 return ExitCode.UNAVAILABLE;
             }
-            throw interruption;
+            throw failure;
         }
-    }
-
-    /** Returns whether a signal has arrived. The JVM then sets the exit code itself. */
-    boolean isShuttingDown() {
-        return isShuttingDown;
     }
 
     private void shutDown(Runnable stop) {

@@ -3,6 +3,7 @@ package io.raftlite.client.cli;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.recipes.Lock;
 import io.raftlite.client.text.ClientCodes;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,9 +59,12 @@ final class LockCommand extends Subcommand {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        try (GracefulExit exit = new GracefulExit(Thread.currentThread()::interrupt);
-                CommandContext context = root().openForLock()) {
+    public Integer call() throws IOException, InterruptedException {
+        return GracefulExit.interrupting(this::runUnderLock);
+    }
+
+    private int runUnderLock() throws InterruptedException {
+        try (CommandContext context = root().openForLock()) {
             ChildProcess child =
                     new ChildProcess(command, root().childVariables(), StopSchedule.underLease(context.client(), ttl));
             AtomicBoolean isLost = new AtomicBoolean();
@@ -72,9 +76,6 @@ final class LockCommand extends Subcommand {
                 int exitCode = child.run(Map.of(TOKEN, String.valueOf(lock.token())));
                 return isLost.get() ? lost(context) : exitCode;
             } catch (RaftClientException.Unavailable held) {
-                if (exit.isShuttingDown()) {
-                    return ExitCode.UNAVAILABLE;
-                }
                 if (!held.code().equals(ClientCodes.LOCK_HELD)) {
                     throw held;
                 }
@@ -83,9 +84,6 @@ final class LockCommand extends Subcommand {
             } catch (InterruptedException interruption) {
                 if (isLost.get()) {
                     return lost(context);
-                }
-                if (exit.isShuttingDown()) {
-                    return ExitCode.UNAVAILABLE;
                 }
                 throw interruption;
             }
