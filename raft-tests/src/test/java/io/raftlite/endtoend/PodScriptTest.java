@@ -112,6 +112,20 @@ class PodScriptTest {
         assertStartsAs(FULL);
     }
 
+    /** The client prints the field {@code reachable} only as JSON, and on nodes with groups only for one group. */
+    @ParameterizedTest
+    @CsvSource({"false, -o json", "true, --group _catalog"})
+    void an_empty_founder_asks_so_that_a_survivor_shows(String hasGroups, String option) throws Exception {
+        scripts.set("RAFT_GROUPS", hasGroups);
+        scripts.substitute(
+                "raft-client", "case $* in *raft-3.*'" + option + "'*) echo '{\"reachable\":true}' ;; esac; exit 3");
+
+        ScriptRunner.Result start = scripts.run(START);
+
+        assertThat(start.exitCode()).as(start.output()).isEqualTo(1);
+        assertThat(start.output()).contains("the cluster has no quorum");
+    }
+
     @Test
     void an_empty_founder_does_not_take_a_failed_client_for_an_absent_cluster() throws Exception {
         scripts.substitute("raft-client", "echo out of memory; exit 137");

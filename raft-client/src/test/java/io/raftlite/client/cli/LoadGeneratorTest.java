@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +129,44 @@ class LoadGeneratorTest {
         }
         assertThat(node.received("/submit")).hasSize(5).last().asString().contains("DEL bench-1");
         assertThat(notes).isEmpty();
+    }
+
+    @Test
+    void the_removal_waits_for_the_last_write() throws InterruptedException {
+        CountDownLatch responses = new CountDownLatch(1);
+        node.heldBy(responses).serving("/api/v1/kv", request -> new FakeNode.Response(200, "{\"items\":[]}"));
+        try (RaftClient client = FakeNode.connect(node.url())) {
+            LoadGenerator generator = new LoadGenerator(client, load(1, 0, 0), notes::add);
+            generator.run(warm -> {}, second -> {});
+
+            CompletableFuture<Void> removal = CompletableFuture.runAsync(generator::close);
+
+            await().failFast(() -> assertThat(node.received("/api/v1/kv")).isEmpty())
+                    .during(Duration.ofMillis(500))
+                    .atMost(FakeNode.LONG)
+                    .until(() -> !removal.isDone());
+            responses.countDown();
+            assertThat(removal).succeedsWithin(FakeNode.LONG);
+        }
+    }
+
+    @Test
+    void a_write_that_still_waits_for_its_turn_at_the_end_is_not_sent() throws InterruptedException {
+        CountDownLatch responses = new CountDownLatch(1);
+        node.heldBy(responses).on("/api/v1/kv", new FakeNode.Response(200, "{\"items\":[]}"));
+
+        try (RaftClient client = FakeNode.connect(node.url());
+                LoadGenerator generator = new LoadGenerator(client, load(1, 0, 100), notes::add)) {
+            generator.run(warm -> {}, second -> {});
+            await().atMost(FakeNode.LONG).until(() -> !isPacing());
+            responses.countDown();
+        }
+
+        assertThat(node.received("/submit")).hasSizeLessThanOrEqualTo(1);
+    }
+
+    private static boolean isPacing() {
+        return Thread.getAllStackTraces().keySet().stream().map(Thread::getName).anyMatch("bench-pace"::equals);
     }
 
     @Test

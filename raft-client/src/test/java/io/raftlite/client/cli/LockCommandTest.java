@@ -54,6 +54,16 @@ class LockCommandTest {
         assertThat(cli.err()).contains("it is forbidden", "hint: look").doesNotContain("majority");
     }
 
+    @Test
+    void a_cluster_that_does_not_respond_is_reported() {
+        CliRunner withoutCluster = new CliRunner(FakeNode.dead());
+
+        assertThat(withoutCluster.run("--timeout", "100ms", "lock", "jobs", "--wait", "0s", "--", "date"))
+                .isEqualTo(3);
+
+        assertThat(withoutCluster.err()).contains("error: ");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"lock", "elect"})
     void help_says_once_that_it_shows_the_usage(String command) {
