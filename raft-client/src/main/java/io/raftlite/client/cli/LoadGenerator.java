@@ -3,6 +3,7 @@ package io.raftlite.client.cli;
 import io.raftlite.client.KeyPage;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.ScanOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -133,7 +134,8 @@ final class LoadGenerator implements AutoCloseable {
                 CompletableFuture.runAsync(() -> {}, AFTER_BACKOFF).join();
             }
             while (deadlineNanos - System.nanoTime() > 0) {
-                List<KeyPage.Item> left = CommandContext.await(client.scan(prefix, "", DELETE_BATCH_SIZE))
+                List<KeyPage.Item> left = CommandContext.await(
+                                client.scan(prefix, "", DELETE_BATCH_SIZE, ScanOption.KEYS))
                         .items();
                 if (left.isEmpty()) {
                     return;

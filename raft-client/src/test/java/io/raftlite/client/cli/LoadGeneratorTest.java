@@ -128,6 +128,9 @@ class LoadGeneratorTest {
             assertThat(Thread.interrupted()).isTrue();
         }
         assertThat(node.received("/submit")).hasSize(5).last().asString().contains("DEL bench-1");
+        assertThat(node.received("/api/v1/kv"))
+                .as("a page with values might hold only one key")
+                .allSatisfy(scan -> assertThat(scan.pathAndQuery()).contains("keys=true"));
         assertThat(notes).isEmpty();
     }
 
