@@ -101,7 +101,7 @@ class PodScriptTest {
     void an_empty_founder_does_not_start_while_a_further_pod_survives_without_a_quorum() throws Exception {
         scripts.substitute(
                 "raft-client",
-                "case $2 in *//raft-4.raft-nodes.shop.svc:5000*) echo '{\"reachable\":true}' ;; esac; exit 3");
+                "case $2 in *//raft-14.raft-nodes.shop.svc:5000*) echo '{\"reachable\":true}' ;; esac; exit 3");
         ScriptRunner.Result besideSurvivor = scripts.run(START);
 
         assertThat(besideSurvivor.exitCode()).isEqualTo(1);
@@ -126,9 +126,10 @@ class PodScriptTest {
         assertThat(start.output()).contains("the cluster has no quorum");
     }
 
-    @Test
-    void an_empty_founder_does_not_take_a_failed_client_for_an_absent_cluster() throws Exception {
-        scripts.substitute("raft-client", "echo out of memory; exit 137");
+    @ParameterizedTest
+    @CsvSource({"health", "status"})
+    void an_empty_founder_does_not_take_a_failed_client_for_an_absent_cluster(String command) throws Exception {
+        scripts.substitute("raft-client", "case $* in *" + command + "*) echo out of memory; exit 137 ;; esac; exit 3");
 
         ScriptRunner.Result start = scripts.run(START);
 
