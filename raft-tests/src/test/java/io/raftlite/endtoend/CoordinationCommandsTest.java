@@ -47,7 +47,7 @@ class CoordinationCommandsTest {
                 "echo token $RAFT_LOCK_TOKEN; while [ ! -e " + mark + " ]; do sleep 0.1; done; exit 7");
         first.awaitLine("the command to run", line -> line.matches("token \\d+"));
 
-        ClientRun second = cluster.client("lock", "jobs/a", "--wait", "100ms", "--", "echo", "never");
+        ClientRun second = cluster.client("lock", "jobs/a", "--wait", "0s", "--", "echo", "never");
         assertThat(second.exitCode()).as(second.text()).isEqualTo(1);
         assertThat(second.text()).doesNotContain("never");
         Files.createFile(mark);
