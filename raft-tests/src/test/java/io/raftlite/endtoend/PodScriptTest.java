@@ -98,15 +98,20 @@ class PodScriptTest {
     }
 
     @Test
-    void an_empty_founder_does_not_start_while_a_further_pod_survives_without_a_quorum() throws Exception {
+    void an_empty_founder_that_has_seen_a_survivor_joins_even_while_the_survivor_restarts() throws Exception {
         scripts.substitute(
                 "raft-client",
                 "case $2 in *//raft-14.raft-nodes.shop.svc:5000*) echo '{\"reachable\":true}' ;; esac; exit 3");
-        ScriptRunner.Result besideSurvivor = scripts.run(START);
 
-        assertThat(besideSurvivor.exitCode()).isEqualTo(1);
-        assertThat(besideSurvivor.output()).contains("the cluster has no quorum");
+        assertThat(scripts.succeed(START)).endsWith("peers= join=https://raft:5000");
 
+        scripts.substitute("raft-client", "echo '{\"reachable\":false}'; exit 3");
+
+        assertThat(scripts.succeed(START)).endsWith("peers= join=https://raft:5000");
+    }
+
+    @Test
+    void an_empty_founder_bootstraps_if_no_further_pod_responds() throws Exception {
         scripts.substitute("raft-client", "echo '{\"reachable\":false}'; exit 3");
 
         assertStartsAs(FULL);
@@ -120,10 +125,7 @@ class PodScriptTest {
         scripts.substitute(
                 "raft-client", "case $* in *raft-3.*'" + option + "'*) echo '{\"reachable\":true}' ;; esac; exit 3");
 
-        ScriptRunner.Result start = scripts.run(START);
-
-        assertThat(start.exitCode()).as(start.output()).isEqualTo(1);
-        assertThat(start.output()).contains("the cluster has no quorum");
+        assertThat(scripts.succeed(START)).endsWith("peers= join=https://raft:5000");
     }
 
     @ParameterizedTest
