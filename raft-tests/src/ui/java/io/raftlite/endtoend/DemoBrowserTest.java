@@ -233,6 +233,19 @@ class DemoBrowserTest {
     }
 
     @Test
+    void a_step_repeats_a_change_of_members_that_found_no_leader() throws Exception {
+        stop();
+        start(List.of("--in-memory"));
+        step(2, "reached the logs of A, B and C");
+        act("A", "Kill");
+        Route.FulfillOptions noLeader =
+                new Route.FulfillOptions().setStatus(503).setBody("{\"code\":\"no-leader\"}");
+        page.route("**/api/v1/members", route -> route.fulfill(noLeader), new Page.RouteOptions().setTimes(1));
+
+        step(2, "reached the logs of B, C and D");
+    }
+
+    @Test
     void a_step_does_not_claim_that_a_node_came_back_which_was_removed_meanwhile() {
         List<Route> starts = new ArrayList<>();
         page.route("**/demo/start", starts::add);

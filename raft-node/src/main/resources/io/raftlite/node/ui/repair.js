@@ -17,18 +17,45 @@ import {isAnswering} from "./cluster.js";
  *
  * @typedef {object} Tour
  * @property {{state: {nodes: Process[], inMemory: boolean}, act: (action: string, nodes?: string[]) => Promise<void>}} hands
- * @property {{time: number, cluster: Cluster, until: <T>(find: (cluster: Cluster) => T, what: string) => Promise<T>}} observer
+ * @property {{time: number, cluster: Cluster, until: <T>(find: (cluster: Cluster) => T | false | undefined, what: string) => Promise<T>}} observer
  * @property {(words: string) => void} say
  */
 
 const NAMES = ["A", "B", "C", "D", "E"];
 const MIN_VOTERS = 3;
 
+export const ATTEMPTS = 5;
+
 /**
  * The header with which the demo passes a request to one node.
  * @param {string} name
  */
 export const at = name => ({"Demo-Node": name});
+
+/**
+ * Sends a request to the leader, and repeats it after the next news, because leaders may change meanwhile.
+ * @template T
+ * @param {Tour["observer"]} observer
+ * @param {(leader: Member) => Promise<T>} send
+ */
+export async function atLeader(observer, send) {
+  for (let attempt = 1, since = 0; ; attempt++, since = observer.time) {
+    const leader = await observer.until(cluster => cluster.leader && cluster.leader.heardAt > since && cluster.leader, "to find a leader");
+    try {
+      return await send(leader);
+    } catch (problem) {
+      if (attempt === ATTEMPTS) {
+        throw problem;
+      }
+    }
+  }
+}
+
+/**
+ * @param {Tour} tour
+ * @param {{change: string, id: string, url?: string}} change
+ */
+const changeMembers = ({observer}, change) => atLeader(observer, leader => post("/api/v1/members", change, at(leader.name)));
 
 /**
  * The nodes that have lost their data with their process.
@@ -52,7 +79,7 @@ export async function repair(tour) {
   }
   for (const name of lost) {
     await settle(tour, lost);
-    await post("/api/v1/members", {change: "remove", id: name});
+    await changeMembers(tour, {change: "remove", id: name});
   }
   await settle(tour);
   while (observer.cluster.voters.length < MIN_VOTERS) {
@@ -100,11 +127,11 @@ export async function addVoter(tour) {
   }
   const member = nodes.find(node => node.name === name);
   if (member?.kind === "learner") {
-    await post("/api/v1/members", {change: "promote", id: member.id});
+    await changeMembers(tour, {change: "promote", id: member.id});
   } else if (!member) {
     await revive(tour, name);
     say(`${name} joins, and gets the log…`);
-    await readmit(name);
+    await readmit(tour, name);
   }
   await observer.until(cluster => cluster.voters.some(voter => voter.name === name), `until ${name} votes`);
   await settle(tour);
@@ -113,13 +140,14 @@ export async function addVoter(tour) {
 
 /**
  * A new node joins by itself, but one that was removed must be added.
+ * @param {Tour} tour
  * @param {string} name
  */
-async function readmit(name) {
+async function readmit(tour, name) {
   const {id, url, lastLogIndex} = await call("/api/v1/status", {headers: at(name)});
   /** @type {{members: {id: string}[]}} */
-  const {members} = await call("/api/v1/members");
+  const {members} = await atLeader(tour.observer, leader => call("/api/v1/members", {headers: at(leader.name)}));
   if (lastLogIndex > 0 && !members.some(member => member.id === id)) {
-    await post("/api/v1/members", {change: "add", id, url});
+    await changeMembers(tour, {change: "add", id, url});
   }
 }

@@ -5,10 +5,8 @@
 
 import {post} from "./api.js";
 import {conflictOf, termAt} from "./cluster.js";
-import {addVoter, at, repair} from "./repair.js";
+import {addVoter, at, atLeader, ATTEMPTS, repair} from "./repair.js";
 import {list} from "./words.js";
-
-const ATTEMPTS = 5;
 
 /* So many values of this size are more than the megabyte of log that a node of the demo keeps beside a snapshot. */
 const LARGE_VALUES = 5;
@@ -25,20 +23,6 @@ const nextLeader = (observer, {name, term}) =>
   observer.until(({leader}) => leader?.term > term && leader.name !== name && leader, "to elect another leader");
 
 const set = (value, leader) => post("/submit?forward=false", {command: `SET tour=${value}`}, at(leader.name));
-
-/* Sends a request to the leader, and repeats it after the next news, because leaders may change meanwhile. */
-async function atLeader(observer, send) {
-  for (let attempt = 1, since = 0; ; attempt++, since = observer.time) {
-    const leader = await observer.until(cluster => cluster.leader?.heardAt > since && cluster.leader, "to find a leader");
-    try {
-      return await send(leader);
-    } catch (problem) {
-      if (attempt === ATTEMPTS) {
-        throw problem;
-      }
-    }
-  }
-}
 
 /* It does no harm to set a value twice. */
 const commit = (observer, value) => atLeader(observer, leader => set(value, leader));
