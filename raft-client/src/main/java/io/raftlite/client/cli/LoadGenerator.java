@@ -131,6 +131,7 @@ final class LoadGenerator implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + CLEANUP_TIMEOUT.toNanos();
         try {
             while (inFlight.get() > 0 && deadlineNanos - System.nanoTime() > 0) {
+                // Unlike a sleep, this pause ignores an interrupt.
                 CompletableFuture.runAsync(() -> {}, AFTER_BACKOFF).join();
             }
             while (deadlineNanos - System.nanoTime() > 0) {

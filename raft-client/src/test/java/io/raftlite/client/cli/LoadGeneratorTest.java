@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
@@ -142,14 +141,17 @@ class LoadGeneratorTest {
             LoadGenerator generator = new LoadGenerator(client, load(1, 0, 0), notes::add);
             generator.run(warm -> {}, second -> {});
 
-            CompletableFuture<Void> removal = CompletableFuture.runAsync(generator::close);
+            Thread removal = Thread.ofPlatform().start(generator::close);
 
-            await().failFast(() -> assertThat(node.received("/api/v1/kv")).isEmpty())
-                    .during(Duration.ofMillis(500))
-                    .atMost(FakeNode.LONG)
-                    .until(() -> !removal.isDone());
+            await().atMost(FakeNode.LONG).until(() -> removal.getState() != Thread.State.RUNNABLE);
+            // If the removal had begun, its scan would have been sent before this one.
+            var _ = client.scan("later", "", 1);
+            await().atMost(FakeNode.LONG)
+                    .until(() -> node.received("/api/v1/kv").toString().contains("later"));
+            assertThat(node.received("/api/v1/kv")).hasSize(1);
             responses.countDown();
-            assertThat(removal).succeedsWithin(FakeNode.LONG);
+            assertThat(removal.join(FakeNode.LONG)).isTrue();
+            assertThat(node.received("/api/v1/kv")).hasSize(2);
         }
     }
 
