@@ -2,9 +2,12 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,15 @@ class PodScriptTest {
     private void issueCertificate(String hosts) throws InterruptedException {
         scripts.succeed("rm -rf certs && java -jar '" + Jars.nodeJar() + "' certs --out certs 'pod=" + hosts + "'");
         scripts.set("RAFT_TLS_CERT", "certs/pod.pem");
+    }
+
+    private static int maxReplicas() throws IOException {
+        return JsonParser.parseString(Files.readString(Jars.root().resolve("raft-node/deploy/values.schema.json")))
+                .getAsJsonObject()
+                .getAsJsonObject("properties")
+                .getAsJsonObject("replicas")
+                .get("maximum")
+                .getAsInt();
     }
 
     private void assertStartsAs(String host) throws InterruptedException {
@@ -99,15 +111,25 @@ class PodScriptTest {
 
     @Test
     void an_empty_founder_that_has_seen_a_survivor_joins_even_while_the_survivor_restarts() throws Exception {
+        String furtherPods = IntStream.range(3, maxReplicas())
+                .mapToObj(number -> "https://raft-" + number + ".raft-nodes.shop.svc:5000")
+                .collect(Collectors.joining(","));
         scripts.substitute(
-                "raft-client",
-                "case $2 in *//raft-14.raft-nodes.shop.svc:5000*) echo '{\"reachable\":true}' ;; esac; exit 3");
+                "raft-client", "case $2 in " + furtherPods + ") echo '{\"reachable\":true}' ;; esac; exit 3");
 
         assertThat(scripts.succeed(START)).endsWith("peers= join=https://raft:5000");
 
         scripts.substitute("raft-client", "echo '{\"reachable\":false}'; exit 3");
 
-        assertThat(scripts.succeed(START)).endsWith("peers= join=https://raft:5000");
+        assertThat(scripts.succeed(START)).contains("only joins").endsWith("peers= join=https://raft:5000");
+    }
+
+    @Test
+    void a_founder_with_data_starts_without_asking_anybody() throws Exception {
+        Files.createDirectory(volume.resolve("node"));
+        scripts.substitute("raft-client", "exit 137");
+
+        assertStartsAs(SHORT);
     }
 
     @Test
@@ -117,9 +139,12 @@ class PodScriptTest {
         assertStartsAs(FULL);
     }
 
-    /** The client prints the field {@code reachable} only as JSON, and on nodes with groups only for one group. */
+    /**
+     * The client prints the field {@code reachable} only as JSON, and on nodes with groups only for one group. A small pod needs
+     * more than the default timeout.
+     */
     @ParameterizedTest
-    @CsvSource({"false, -o json", "true, --group _catalog"})
+    @CsvSource({"false, -o json", "true, --group _catalog", "false, --timeout 8s"})
     void an_empty_founder_asks_so_that_a_survivor_shows(String hasGroups, String option) throws Exception {
         scripts.set("RAFT_GROUPS", hasGroups);
         scripts.substitute(
