@@ -50,7 +50,8 @@ public final class Leadership {
 
     /**
      * Returns the term, which is greater than that of every earlier leader. An external system must refuse a token that
-     * is smaller than the greatest one it has seen.
+     * is smaller than the greatest one it has seen. A new cluster continues above the tokens of an old one only if it
+     * starts from a backup or with a first index; a restore into a running cluster does not raise the term.
      */
     public long token() {
         return term;
