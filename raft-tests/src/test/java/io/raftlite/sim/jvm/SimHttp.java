@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftlite.NodeId;
 import io.raftlite.http.SimulatedLinks.End;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -59,6 +60,27 @@ public final class SimHttp {
 
         public boolean isOk() {
             return status == 200;
+        }
+
+        /** Returns the real response in the body of a {@code LateResponse}. Any other response, or one that was cut off, stays as it is. */
+        public Reply unwrapped() {
+            if (!"application/vnd.raft-lite.late".equals(headers.get("Content-Type"))) {
+                return this;
+            }
+            Buffer in = new Buffer().write(body);
+            try {
+                String realStatus = "";
+                while (realStatus.isEmpty()) {
+                    realStatus = in.readUtf8LineStrict();
+                }
+                Headers.Builder realHeaders = new Headers.Builder();
+                for (String line = in.readUtf8LineStrict(); !line.isEmpty(); line = in.readUtf8LineStrict()) {
+                    realHeaders.add(line);
+                }
+                return new Reply(Integer.parseInt(realStatus), realHeaders.build(), in.readByteArray());
+            } catch (EOFException cutOff) {
+                return this;
+            }
         }
 
         public String text() {

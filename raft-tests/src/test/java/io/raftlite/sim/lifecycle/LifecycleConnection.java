@@ -212,7 +212,8 @@ final class LifecycleConnection extends SimConnection {
     protected void respond(SimHttp.Reply part, boolean isLast) {
         response.write(part.body());
         if (isLast && isServed()) {
-            SimHttp.Reply whole = new SimHttp.Reply(part.status(), part.headers(), response.readByteArray());
+            SimHttp.Reply whole =
+                    new SimHttp.Reply(part.status(), part.headers(), response.readByteArray()).unwrapped();
             Consumer<SimHttp.Reply> own = observer;
             // The checkers see the state of the node only after this event.
             run.eventQueue().in(0, () -> own.accept(whole));
