@@ -224,6 +224,13 @@ final class ClientMutants {
                                 PARTS)
                         .in("6+parts,visit"),
                 fault(
+                                "an instance goes by a view that lacks its own requests",
+                                "client/recipes/DivisionMember.java",
+                                "Assignment.withOwnSteps(view.holders(work.parts), id, asked.keySet())",
+                                "view.holders(work.parts)",
+                                BOUNDED)
+                        .in("17995490510406+parts"),
+                fault(
                                 "instances with different numbers of parts work together",
                                 "client/recipes/DivisionView.java",
                                 "older.parts != parts",

@@ -3,6 +3,7 @@ package io.raftlite.client.recipes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
@@ -39,6 +40,21 @@ final class Assignment {
             }
         }
         return owners;
+    }
+
+    /**
+     * Corrects a lagging view by what a member has done since: it has the free parts that it has asked for, and not those that it has given up.
+     * The caller adds the parts that the member owns. Without this, two members can swap two parts for ever: each withdraws its request when it
+     * sees an earlier one, which is withdrawn already.
+     */
+    static long[] withOwnSteps(long[] seenHolders, long member, Set<Integer> asked) {
+        long[] holders = seenHolders.clone();
+        for (int part = 0; part < holders.length; part++) {
+            if (holders[part] == member || holders[part] == NOBODY) {
+                holders[part] = asked.contains(part) ? member : NOBODY;
+            }
+        }
+        return holders;
     }
 
     static long[] of(List<Long> members, long[] holders) {

@@ -181,7 +181,7 @@ final class DivisionMember {
             announcement = announce(self);
         }
         new HashMap<>(asked).forEach(this::beginIfHeld);
-        long[] holders = view.holders(work.parts);
+        long[] holders = Assignment.withOwnSteps(view.holders(work.parts), id, asked.keySet());
         ownParts().forEach((part, owned) -> {
             if (owned.token > seenIndex || view.hasPlace(part, owned.token)) {
                 holders[part] = id;
