@@ -113,21 +113,10 @@ class LostNodeProbeTest {
     @Test
     void a_held_survivor_confirms_no_plan_and_invites_no_empty_founder() {
         Copy pending = copy("planned", 1, true);
-        hasIsolated(
-                new Copy(GROUP, "", pending.birth(), "", 1, pending.log(), 0, true), List.of(order("planned", false)));
+        hasIsolated(new Copy(GROUP, "", pending.birth(), "", 1, pending.log(), 0, true), List.of(order("planned")));
 
         assertThat(reports.get(C).isHeld()).isTrue();
         assertThat(reports.get(C).recoveredClusters()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, true", "true, false"})
-    void a_fixed_copy_invites_empty_founders_unless_the_plan_is_for_a_run_time_group_with_its_name(
-            boolean isRunTime, boolean invites) {
-        Copy old = copy("old", 0, false);
-        hasIsolated(new Copy(GROUP, "", old.birth(), "", 1, old.log(), 0, false), List.of(order("planned", isRunTime)));
-
-        assertThat(reports.get(C).recoveredClusters().containsValue("planned")).isEqualTo(invites);
     }
 
     private Evidence evidenceOf(String id, Node... asked) {
@@ -160,10 +149,6 @@ class LostNodeProbeTest {
     }
 
     private static GroupOrder order(String cluster) {
-        return order(cluster, true);
-    }
-
-    private static GroupOrder order(String cluster, boolean isRunTime) {
         return new GroupOrder(
                 GROUP,
                 cluster,
@@ -172,7 +157,7 @@ class LostNodeProbeTest {
                 List.of(),
                 0,
                 List.of(),
-                isRunTime);
+                true);
     }
 
     private Copy copy(String cluster, long recoveries, boolean isPending) {
