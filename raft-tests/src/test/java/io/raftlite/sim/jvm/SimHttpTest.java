@@ -22,6 +22,11 @@ class SimHttpTest {
     }
 
     @Test
+    void a_late_refusal_keeps_its_status() {
+        assertThat(late("\n409\n\n{}").unwrapped().status()).isEqualTo(409);
+    }
+
+    @Test
     void a_late_response_that_ends_in_its_head_has_no_result() {
         assertThat(late("\n\n200\n").unwrapped().isOk()).isFalse();
     }
