@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,14 @@ class AssignmentTest {
                 assertThat(Assignment.of(some, holders)).isEqualTo(goal);
             }
         }
+    }
+
+    @Test
+    void a_member_counts_its_open_requests_as_its_parts_unless_another_one_holds_them() {
+        long[] seen = {0, 0, 1, 1, 2, 2};
+
+        assertThat(Assignment.withOwnSteps(seen, 1, Set.of(0, 2, 4))).containsExactly(1, 0, 1, 0, 2, 2);
+        assertThat(seen).containsExactly(0, 0, 1, 1, 2, 2);
     }
 
     @Test
