@@ -19,6 +19,7 @@ class LaggingMembersTest {
     private static final int MAX_DELAY = 5;
 
     /** What the cluster has at one tick: the members, and the member at the head of each part's queue. */
+    @SuppressWarnings("ArrayRecordComponent") // States are never compared.
     private record State(List<Long> members, long[] holders) {}
 
     /** A place in the queue of a lock, of which the member knows whether it has been granted. */
@@ -67,7 +68,7 @@ class LaggingMembersTest {
         }
 
         void join(int delay, int lag) {
-            long id = members.size() + 1;
+            long id = members.size() + 1L;
             members.add(id);
             Map<Integer, Request> requests = new HashMap<>();
             turns.add(() -> rebalance(id, requests, delay, history.get(Math.max(0, now - lag))));
