@@ -43,9 +43,11 @@ final class Assignment {
     }
 
     /**
-     * Corrects a lagging view by what a member has done since: it has the free parts that it has asked for, and not those that it has given up.
-     * The caller adds the parts that the member owns. Without this, two members can swap two parts for ever: each withdraws its request when it
-     * sees an earlier one, which is withdrawn already.
+     * Returns the holders as a member should count them, although its view of the locks lags behind its own requests. A part that the view shows
+     * as free, or as held by this member, counts as the member's only while the member asks for it. The caller adds the parts that the member owns.
+     *
+     * <p>Without this correction, two members can swap two parts for ever. Each sees a request that the other has already withdrawn, and so withdraws
+     * its own.
      */
     static long[] withOwnSteps(long[] seenHolders, long member, Set<Integer> asked) {
         long[] holders = seenHolders.clone();
