@@ -573,7 +573,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Creates a group. Like {@link #moveGroup} and {@link #deleteGroup}, it needs a majority of all nodes, continues in the
+     * Creates a group. Like {@link #moveGroup} and {@link #deleteGroup}, it needs a majority of the catalog's voters, continues in the
      * cluster if this method returns or fails early, and can be repeated. An attempt that a node executes late never hits a later
      * group of that name.
      *
