@@ -58,6 +58,8 @@ record GroupData(
                     ProgramGuard.Start.unrecorded(program, isFromBackup(given) ? 0 : 1));
         }
         // The tests of this library cover the releases of its own machines, and an operator could not correct them.
+        // A store has no program record that marks it as new. So if its founders restart with entries in their logs
+        // before the first rise, it stays at version 3 until a client or an operator raises it.
         boolean isOwn = machine instanceof StoreReport || config.group().isCatalog();
         long firstIndex = firstIndex(config, given);
         // This comes first, because opening the directory may apply a recovery or open a database.

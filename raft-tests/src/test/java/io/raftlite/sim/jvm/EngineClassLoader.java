@@ -20,6 +20,9 @@ import net.bytebuddy.jar.asm.Type;
  * numbers, threads, waits and files to {@link SimJdk} and {@link SimFiles}, those for ports and connections to {@link
  * SimWiring}, and monitors to {@link SimThreads}. Everything else runs as it is shipped, so the production code needs no
  * parameters that only a simulation would use. {@link Redirects} has the tables.
+ *
+ * <p>To measure with JaCoCo which branches a simulation takes, instrument the classes offline, because this loader
+ * rewrites them.
  */
 public final class EngineClassLoader extends ClassLoader {
     private static final String OURS = "io.raftlite.";
