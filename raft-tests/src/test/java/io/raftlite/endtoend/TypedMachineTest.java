@@ -18,6 +18,9 @@ import io.raftlite.typed.ReadOnlyQuery;
 import io.raftlite.typed.TypedMachine;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -313,6 +316,26 @@ class TypedMachineTest {
         }
 
         assertThat(node.submit(huge, 0).join()).isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void json_is_taken_whether_the_state_is_in_the_heap_or_in_a_database(boolean hasDatabase) throws Exception {
+        node.close();
+        node = RaftNode.start(
+                NodeConfig.builder("huge", "A", Map.of("A", address))
+                        .data(data.resolve("huge"))
+                        .build(),
+                hasDatabase ? new HugeDatabase() : new HugeStock());
+        node.ready().join();
+        HttpRequest submit = HttpRequest.newBuilder(address.resolve("/api/v1/machine/submit"))
+                .POST(HttpRequest.BodyPublishers.ofString("1"))
+                .build();
+
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            assertThat(http.send(submit, HttpResponse.BodyHandlers.ofString()).body())
+                    .isEqualToIgnoringNewLines("7");
+        }
     }
 
     @Test
