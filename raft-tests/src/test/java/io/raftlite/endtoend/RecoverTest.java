@@ -27,6 +27,9 @@ import io.raftlite.ports.LocalNodes;
 import io.raftlite.sim.Registers;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -616,6 +619,34 @@ class RecoverTest {
         start("B,E");
         awaitCondition("E", group, BESIDE);
         catchUp("E", group);
+    }
+
+    @Test
+    @Tag("operations")
+    void a_lost_node_is_not_ready_although_a_group_that_only_it_had_still_serves() throws Exception {
+        foundWithKey("A,B,C", /* groups= */ true, Wire.STREAM);
+        create("solo", "A");
+        assertThat(readiness("A").statusCode()).isEqualTo(200);
+        stop("A,C");
+        recover("A", "C");
+        restart("B");
+        write("orders", "recovered");
+
+        start("A,C");
+        awaitCondition("A", Catalog.NAME, LEFT_BEHIND);
+        member("A", "solo").ready().get(1, MINUTES);
+
+        assertThat(readiness("A").statusCode()).isEqualTo(503);
+        assertThat(readiness("A").body()).contains("B was recovered");
+        assertThat(readiness("B").statusCode()).isEqualTo(200);
+    }
+
+    private HttpResponse<String> readiness(String node) throws Exception {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest probe = HttpRequest.newBuilder(addresses.get(node).resolve("/readyz"))
+                    .build();
+            return http.send(probe, HttpResponse.BodyHandlers.ofString());
+        }
     }
 
     /** Returns the name of a group whose members all have the value "old", and have recorded each other's disks. */
