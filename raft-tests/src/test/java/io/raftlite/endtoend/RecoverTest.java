@@ -641,6 +641,62 @@ class RecoverTest {
         assertThat(readiness("B").statusCode()).isEqualTo(200);
     }
 
+    @Test
+    @Tag("operations")
+    void a_node_stays_ready_if_a_recovery_has_left_only_another_group_behind() throws Exception {
+        foundWithKey("A,B,C", /* groups= */ true, Wire.STREAM);
+        stop("B");
+        OfflineRecovery.recoverAlone("B", directory.resolve("B/groups/orders"));
+        stop("A,C");
+        start("B");
+        catchUp("B", "orders");
+
+        start("A,C");
+        awaitCondition("A", "orders", LEFT_BEHIND);
+
+        awaitReady("A");
+    }
+
+    @Test
+    @Tag("operations")
+    void a_node_stays_ready_if_its_catalog_only_lacks_a_leader() throws Exception {
+        foundWithKey("A,B,C", /* groups= */ true, Wire.STREAM);
+        create("solo", "A");
+
+        stop("B,C");
+        awaitCondition("A", Catalog.NAME, "no-leader: the node has no leader");
+
+        assertThat(readiness("A").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    @Tag("operations")
+    void a_node_is_ready_again_once_the_old_cluster_is_reinstated() throws Exception {
+        foundWithKey("A,B,C", /* groups= */ true, Wire.STREAM);
+        create("solo", "C");
+        stop("A,C");
+        recover("A", "C");
+        restart("B");
+        write("orders", "recovered");
+        start("A,C");
+        awaitCondition("A", Catalog.NAME, LEFT_BEHIND);
+        awaitCondition("C", Catalog.NAME, LEFT_BEHIND);
+        stop("A,B");
+
+        OfflineRecovery.reinstate(directory.resolve("A"));
+        start("A");
+
+        awaitReady("A");
+        awaitReady("C");
+    }
+
+    private void awaitReady(String node) {
+        await().atMost(WAIT).untilAsserted(() -> {
+            HttpResponse<String> response = readiness(node);
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        });
+    }
+
     private HttpResponse<String> readiness(String node) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpRequest probe = HttpRequest.newBuilder(addresses.get(node).resolve("/readyz"))
