@@ -227,7 +227,12 @@ class KeysPageBrowserTest {
         for (int i = 0; i < 5; i++) {
             page.keyboard().press("Escape");
         }
-        button(page, "Keep editing").click();
+        assertThat(text).isVisible();
+        assertThat(text).hasValue("mine");
+        // An Escape has no effect while the editor is about to open again. So the last one may have opened or closed the question.
+        if (button(page, "Keep editing").isVisible()) {
+            button(page, "Keep editing").click();
+        }
         List<String> questions = new ArrayList<>();
         page.onDialog(dialog -> questions.add(dialog.type()));
         page.evaluate("location.reload()");
