@@ -14,6 +14,9 @@ import java.util.List;
 final class Wine implements AutoCloseable {
     private static final String SETTING = "raft.windows.jdk";
 
+    /** The JVM warns on standard output that Wine has no processor groups, and the tests compare that output. */
+    private static final String NO_WARNINGS = "-XX:-PrintWarnings";
+
     private final Path jdk;
 
     /** Wine's first process starts its services, which keep that process's output open, so no test may use it. */
@@ -50,7 +53,8 @@ final class Wine implements AutoCloseable {
 
     /** Returns the command that runs a program with this JDK as {@code JAVA_HOME}. */
     List<String> command(List<String> words) {
-        List<String> command = new ArrayList<>(List.of("env", "WINEDEBUG=-all", "JAVA_HOME=" + path(jdk), "wine"));
+        List<String> command = new ArrayList<>(
+                List.of("env", "WINEDEBUG=-all", "JAVA_HOME=" + path(jdk), "JAVA_OPTS=" + NO_WARNINGS, "wine"));
         command.addAll(words);
         return command;
     }
@@ -61,7 +65,7 @@ final class Wine implements AutoCloseable {
 
     /** Returns a Java command whose first word is replaced by this JDK's launcher. */
     List<String> java(List<String> words) {
-        List<String> command = new ArrayList<>(List.of(javaExe(), Jars.C1_ONLY));
+        List<String> command = new ArrayList<>(List.of(javaExe(), Jars.C1_ONLY, NO_WARNINGS));
         for (int i = 1; i < words.size(); i++) {
             command.add(words.get(i - 1).equals("-cp") ? words.get(i).replace(':', ';') : words.get(i));
         }
