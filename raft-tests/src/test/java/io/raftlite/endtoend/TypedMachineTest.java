@@ -297,14 +297,7 @@ class TypedMachineTest {
     @Tag("long")
     void a_backup_whose_objects_do_not_fit_into_the_heap_is_refused_before_the_commit(boolean hasDatabase)
             throws Exception {
-        node.close();
-        HugeStock huge = hasDatabase ? new HugeDatabase() : new HugeStock();
-        node = RaftNode.start(
-                NodeConfig.builder("huge", "A", Map.of("A", address))
-                        .data(data.resolve("huge"))
-                        .build(),
-                huge);
-        node.ready().join();
+        HugeStock huge = startHuge(hasDatabase);
         Path backup = data.resolve("backup");
         node.backup(backup);
 
@@ -321,13 +314,7 @@ class TypedMachineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void json_is_taken_whether_the_state_is_in_the_heap_or_in_a_database(boolean hasDatabase) throws Exception {
-        node.close();
-        node = RaftNode.start(
-                NodeConfig.builder("huge", "A", Map.of("A", address))
-                        .data(data.resolve("huge"))
-                        .build(),
-                hasDatabase ? new HugeDatabase() : new HugeStock());
-        node.ready().join();
+        startHuge(hasDatabase);
         HttpRequest submit = HttpRequest.newBuilder(address.resolve("/api/v1/machine/submit"))
                 .POST(HttpRequest.BodyPublishers.ofString("1"))
                 .build();
@@ -336,6 +323,18 @@ class TypedMachineTest {
             assertThat(http.send(submit, HttpResponse.BodyHandlers.ofString()).body())
                     .isEqualToIgnoringNewLines("7");
         }
+    }
+
+    private HugeStock startHuge(boolean hasDatabase) throws Exception {
+        node.close();
+        HugeStock huge = hasDatabase ? new HugeDatabase() : new HugeStock();
+        node = RaftNode.start(
+                NodeConfig.builder("huge", "A", Map.of("A", address))
+                        .data(data.resolve("huge"))
+                        .build(),
+                huge);
+        node.ready().join();
+        return huge;
     }
 
     @Test
