@@ -230,8 +230,7 @@ class KeysPageBrowserTest {
         assertThat(text).isVisible();
         assertThat(text).hasValue("mine");
         // An Escape has no effect while the editor is about to open again.
-        // So the last one may have opened or closed
-        // the question.
+        // So the last one may have opened or closed the question.
         if (button(page, "Keep editing").isVisible()) {
             button(page, "Keep editing").click();
         }

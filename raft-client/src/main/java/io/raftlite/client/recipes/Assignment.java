@@ -46,8 +46,8 @@ final class Assignment {
      * Returns the holders as a member should count them, although its view of the locks lags behind its own requests. A part that the view shows
      * as free, or as held by this member, counts as the member's only while the member asks for it. The caller adds the parts that the member owns.
      *
-     * <p>Without this correction, two members can swap two parts for ever. Each sees a request that the other has already withdrawn, and so withdraws
-     * its own.
+     * <p>Without this correction, two members can keep swapping two parts, and serve neither. Each sees a request that the other has already
+     * withdrawn, and so withdraws its own.
      */
     static long[] withOwnSteps(long[] seenHolders, long member, Set<Integer> asked) {
         long[] holders = seenHolders.clone();
