@@ -11,7 +11,7 @@ FROM eclipse-temurin:25-jre-noble
 COPY --from=docker.io/rclone/rclone:1.74.2 /usr/local/bin/rclone /usr/local/bin/
 COPY --from=registry.k8s.io/kubectl:v1.34.1 /bin/kubectl /usr/local/bin/
 # After an upgrade, the directory may also have the archives of earlier versions.
-ARG VERSION=2.0.0
+ARG VERSION=3.0.0-SNAPSHOT
 ADD raft-lite-${VERSION}.tar.gz /tmp/raft-lite/
 RUN mv /tmp/raft-lite/* /opt/raft-lite \
     && mkdir /data \

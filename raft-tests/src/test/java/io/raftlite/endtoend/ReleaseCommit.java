@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Assumptions;
 /** A release in the git history, where no later commit can edit what it has promised. */
 public record ReleaseCommit(String hash) {
 
-    public static final ReleaseCommit RELEASE_1_10 = new ReleaseCommit("084aca1d7");
+    public static final ReleaseCommit RELEASE_2_0 = new ReleaseCommit("68fda431f");
 
     /** The release with which this build must be compatible; another commit by {@code -Draft.earlier=COMMIT}. */
-    public static final ReleaseCommit LAST = new ReleaseCommit(System.getProperty("raft.earlier", RELEASE_1_10.hash));
+    public static final ReleaseCommit LAST = new ReleaseCommit(System.getProperty("raft.earlier", RELEASE_2_0.hash));
 
     /** Returns a file by its path in the repository; skips the test where the commit is not available. */
     public String read(String path) throws IOException, InterruptedException {

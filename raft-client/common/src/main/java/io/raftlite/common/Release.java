@@ -5,11 +5,11 @@ import java.util.Objects;
 /** The release of Raft Lite. It is compiled in, because the manifest of an application's jar has that application's version. */
 public final class Release {
     /** The version in the POM; {@code ReleaseTest} compares them. */
-    static final String NUMBER = "2.0.0";
+    static final String NUMBER = "3.0.0-SNAPSHOT";
 
     private Release() {}
 
-    /** Returns the number, and the commit if the build has named one, as in {@code 2.0.0+1a2b3c4}. */
+    /** Returns the number, and the commit if the build has named one, as in {@code 3.0.0-SNAPSHOT+1a2b3c4}. */
     public static String version() {
         return ofJar().startsWith(NUMBER + "+") ? ofJar() : NUMBER;
     }
