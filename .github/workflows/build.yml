@@ -13,10 +13,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The tests of upgrades build the previous release.
-      - uses: actions/setup-java@v6
+      - uses: ./.github/actions/setup-maven
         with:
-          distribution: temurin
-          java-version: "25"
           cache: maven
       - uses: actions/setup-node@v6
         with:

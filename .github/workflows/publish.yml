@@ -16,10 +16,7 @@ jobs:
         with:
           fetch-depth: 0 # The tests compare the API with that of the last release.
           persist-credentials: false
-      - uses: actions/setup-java@v6
-        with:
-          distribution: temurin
-          java-version: "25"
+      - uses: ./.github/actions/setup-maven
       - run: mvn -B -ntp verify
       - run: .ci/assets "${GITHUB_REF_NAME#v}"
       - run: |
@@ -76,10 +73,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v6
+      - uses: ./.github/actions/setup-maven
         with:
-          distribution: temurin
-          java-version: "25"
           server-id: central # Writes a settings.xml that reads these two variables.
           server-username: CENTRAL_USERNAME
           server-password: CENTRAL_PASSWORD

@@ -16,10 +16,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The tests of upgrades build the previous release.
-      - uses: actions/setup-java@v6
+      - uses: ./.github/actions/setup-maven
         with:
-          distribution: temurin
-          java-version: "25"
           cache: maven
       - uses: actions/setup-python@v7
         with:
@@ -40,5 +38,5 @@ jobs:
           unzip -q "$RUNNER_TEMP/jdk.zip" -d "$RUNNER_TEMP/windows"
           echo WINDOWS_JDK="$(echo "$RUNNER_TEMP"/windows/*)" >>"$GITHUB_ENV"
       - run: .ci/release
-      # Without root, the run above has skipped these.
-      - run: sudo --preserve-env env "PATH=$PATH" .ci/release disks namespaces
+      # Without root, the run above has skipped these. Ubuntu's sudo drops both variables, even with --preserve-env.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/release disks namespaces
