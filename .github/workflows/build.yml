@@ -16,8 +16,15 @@ jobs:
       - uses: ./.github/actions/setup-maven
         with:
           cache: maven
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
+      - uses: actions/setup-go@v7
+        with:
+          go-version: "1.27"
+          cache: false # There is no go.mod to derive a key from.
       - run: .ci/run
       - run: docker build --file raft-node/deploy/Dockerfile raft-node/target

@@ -17,6 +17,9 @@ jobs:
           fetch-depth: 0 # The tests compare the API with that of the last release.
           persist-credentials: false
       - uses: ./.github/actions/setup-maven
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
       - run: mvn -B -ntp verify
       - run: .ci/assets "${GITHUB_REF_NAME#v}"
       - run: |

@@ -22,6 +22,13 @@ jobs:
       - uses: actions/setup-python@v7
         with:
           python-version: "3.15"
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
+      - uses: actions/setup-go@v7
+        with:
+          go-version: "1.27"
+          cache: false # There is no go.mod to derive a key from.
       - name: Install the generators of clients
         run: |
           pip install openapi-python-client openapi-generator-cli
