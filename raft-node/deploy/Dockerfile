@@ -8,8 +8,8 @@
 # and without one, Docker kills a node after ten seconds.
 FROM eclipse-temurin:25-jre-noble
 # For raft-backup and raft-rollout. A node runs neither program.
-COPY --from=docker.io/rclone/rclone:1.74.2 /usr/local/bin/rclone /usr/local/bin/
-COPY --from=registry.k8s.io/kubectl:v1.34.1 /bin/kubectl /usr/local/bin/
+COPY --from=docker.io/rclone/rclone:1.76.1 /usr/local/bin/rclone /usr/local/bin/
+COPY --from=registry.k8s.io/kubectl:v1.38.0 /bin/kubectl /usr/local/bin/
 # After an upgrade, the directory may also have the archives of earlier versions.
 ARG VERSION=3.0.0-SNAPSHOT
 ADD raft-lite-${VERSION}.tar.gz /tmp/raft-lite/
