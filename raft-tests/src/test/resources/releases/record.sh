@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Lets a release write the data that RecordedReleasesTest opens. Record each release once, and never again.
 #
-#   sudo unshare --net ./record.sh 1.10 DIRECTORY_WITH_ITS_TWO_JARS
+#   sudo unshare --net ./record.sh 2.0 DIRECTORY_WITH_ITS_TWO_JARS
 #
 # The nodes use the ports 1 to 3, so that nobody responds at the recorded addresses during a test.
 # Beside each directory, NAME.txt has what that release returned for each key: its path, its version, and its value in Base64.
@@ -52,8 +52,9 @@ crash() {
     done
 }
 
-keys=(greeting gr%C3%B6%C3%9Fe app%2Flines gone late counter restored leased txn bytes a%20b%3Dc)
+keys=(greeting gr%C3%B6%C3%9Fe app%2Flines gone late counter restored leased txn bytes a%20b%3Dc changed)
 put() { http PUT "${3:-}/api/v1/kv/$1" --data-binary "$2" -H 'Content-Type: text/plain'; }
+change() { http POST "$3/api/v1/compare-and-set" -H 'Content-Type: application/json' -d "{\"key\":\"changed\",\"expected\":\"$1\",\"value\":\"$2\"}"; }
 content() {
     for key in "${keys[@]}"; do
         if http GET "${1:-}/api/v1/kv/$key?raw&binary=true" -D ../headers -o ../value 2>/dev/null; then
@@ -73,13 +74,22 @@ fill() {
         put 'leased?ttl=60m' 'for an hour' "$group"
     fi
     if since 1.6; then
-        http POST "$group/api/v1/members/upgrade" -H 'Content-Type: application/json' -d '{"to":4}'
+        local version=4
+        since 2.0 && version=5
+        http POST "$group/api/v1/members/upgrade" -H 'Content-Type: application/json' -d "{\"to\":$version}"
         printf '\0\377\200' >../bytes
         http PUT "$group/api/v1/kv/bytes?binary=true" --data-binary @../bytes -H 'Content-Type: application/octet-stream'
         put a%20b%3Dc 'an odd key' "$group"
     fi
+    if since 2.0; then
+        put 'changed?ttl=60m' 'at first' "$group"
+        change 'at first' 'in the snapshot' "$group"
+    fi
     if since 1.0; then
         http POST "$group/api/v1/snapshot"
+    fi
+    if since 2.0; then
+        change 'in the snapshot' 'in the log' "$group"
     fi
     http DELETE "$group/api/v1/kv/gone"
     http POST "$group/submit" -H 'Content-Type: application/json' -H 'Idempotency-Key: once' -d '{"command":"SET late=1"}'
@@ -108,6 +118,15 @@ record_restored() {
     http POST '/api/v1/restore?force=true' --data-binary @backup.raft -H 'Content-Type: application/octet-stream'
     put restored yes
     content >restored.txt
+    crash A
+}
+
+# The first snapshot is a backup, whose keys with a TTL are part of the cluster's id.
+record_founded() {
+    start A founded --restore backup.raft
+    ready
+    put restored yes
+    content >founded.txt
     crash A
 }
 
@@ -202,6 +221,14 @@ record_typed() {
     crash A
 }
 
+# A state with an array has one more sum in the digest that a graceful stop leaves.
+record_arrays() {
+    program Tally arrays
+    await grep -q counted ../program.log
+    kill "${pids[A]}"
+    wait "${pids[A]}" || true
+}
+
 notes() {
     program "$1" typed "$2"
     await grep -q "added $2" ../program.log
@@ -217,6 +244,10 @@ notes() {
     fi
     if since 1.2; then
         record_groups
+    fi
+    if since 2.0; then
+        record_founded
+        record_arrays
     fi
 } >../responses.log
 

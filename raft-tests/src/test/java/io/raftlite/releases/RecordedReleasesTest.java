@@ -43,7 +43,7 @@ class RecordedReleasesTest {
     Path directory;
 
     static Stream<Recording> ofSoleVoters() throws IOException {
-        return Recording.named("plain", "restored", "recovered", "planned");
+        return Recording.named("plain", "restored", "founded", "recovered", "planned");
     }
 
     static Stream<Recording> ofMembers() throws IOException {
@@ -66,10 +66,14 @@ class RecordedReleasesTest {
         return Recording.named("typed", "typed.raft");
     }
 
+    static Stream<Recording> withArrays() throws IOException {
+        return Recording.named("arrays");
+    }
+
     @Test
     void no_release_is_missing() throws IOException {
         assertThat(Recording.named("plain").map(Recording::release))
-                .containsExactly("1.0", "1.1", "1.10", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "first");
+                .containsExactly("1.0", "1.1", "1.10", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "2.0", "first");
     }
 
     @ParameterizedTest
@@ -150,6 +154,19 @@ class RecordedReleasesTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("withArrays")
+    void a_program_with_an_array_has_its_state(Recording recording) throws Exception {
+        Tally tally = new Tally();
+        NodeConfig config = config(recording).data(recording.copyTo(directory)).build();
+
+        try (RaftNode node = RaftNode.start(config, tally)) {
+            node.ready().get(1, MINUTES);
+
+            assertThat(node.read(tally::state).get(1, MINUTES)).containsExactly(1, 0, 2);
+        }
+    }
+
     private void assertServes(Recording recording, Path data) throws Exception {
         try (RaftNode node = RaftNode.start(config(recording).data(data).build())) {
             node.ready().get(1, MINUTES);
@@ -177,7 +194,7 @@ class RecordedReleasesTest {
                     .forEach(other -> members.put(other, URI.create("http://localhost:" + (members.size() + 1))));
         }
         // The command line names a node without peers by its address.
-        String self = List.of("plain", "restored", "groups").contains(recording.name()) ? "http://localhost:1" : id;
+        String self = List.of("plain", "restored", "founded", "groups").contains(recording.name()) ? "http://localhost:1" : id;
         members.put(self, address);
         return NodeConfig.builder(recording.name().equals("restored") ? "other" : "raft", self, members)
                 .heartbeat(Duration.ofMillis(20))
@@ -205,7 +222,12 @@ class RecordedReleasesTest {
                 .timeout(LIMIT)
                 .build()) {
             return client.scan("", "", 100).join().items().stream()
-                    .map(item -> new Recording.Key(group, item.key(), item.version(), base64(item)))
+                    .map(item -> new Recording.Key(
+                            group,
+                            item.key(),
+                            item.version(),
+                            base64(item),
+                            client.ttl(item.key()).join().isPresent()))
                     .toList();
         }
     }

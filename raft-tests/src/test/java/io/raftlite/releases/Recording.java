@@ -18,12 +18,15 @@ record Recording(String release, String name) {
     private static final Path ARCHIVES = Path.of("src", "test", "resources", "releases");
     private static final String KEYS = "/api/v1/kv/";
 
+    /** The keys that {@code record.sh} gives a TTL. */
+    private static final List<String> WITH_TTL = List.of("leased", "changed");
+
     /**
      * What the release returned for a key.
      *
      * @param group the path of the key's group; empty at a node without groups
      */
-    record Key(String group, String name, long version, String base64) {}
+    record Key(String group, String name, long version, String base64, boolean expires) {}
 
     /** Returns what each release has written under one of these names. */
     static Stream<Recording> named(String... names) throws IOException {
@@ -69,7 +72,8 @@ record Recording(String release, String name) {
                             words[0],
                             URLDecoder.decode(words[1], StandardCharsets.UTF_8),
                             Long.parseLong(words[2]),
-                            words[3]))
+                            words[3],
+                            WITH_TTL.contains(words[1])))
                     .toList();
         }
     }
