@@ -323,7 +323,11 @@ class RaftClientTest {
     void write_with_a_key_that_nothing_but_strange_responses_follow_is_of_unknown_outcome() {
         first.on("/submit", new FakeNode.Response(200, "{\"success\":true}"));
 
-        try (RaftClient client = hasty(first.url())) {
+        // A write with a key waits for a batch, and is not sent once half of its timeout has passed.
+        try (RaftClient client = FakeNode.settings(first.url())
+                .timeout(Duration.ofSeconds(6))
+                .sessions(false)
+                .build()) {
             assertThatThrownBy(client.submit("SET x=1", "key")::join).hasCauseInstanceOf(OutcomeUnknown.class);
         }
     }
