@@ -11,8 +11,8 @@ package io.raftlite.replica;
  * member that stays unreachable for 2.5 seconds. A new group of drivers cannot ask its members, and rises straight to {@code latest}, so
  * start all its founders with the same release.
  *
- * @param existing the version of a group that has never risen: the {@link StateMachine#commandVersion} of the last release without this
- *     declaration, which is 1 by default. Keep it in later releases. A new state machine has the empty state of this version
+ * @param existing the version of a group that has never risen: 1, unless the last release without this declaration has numbered its
+ *     commands in another way. Keep it in later releases. A new state machine has the empty state of this version
  * @param latest the highest version that this release knows; at most 1,000 above {@code existing}
  * @param raisesNewGroups whether a new group rises before its first command, as far as its members know the versions
  */

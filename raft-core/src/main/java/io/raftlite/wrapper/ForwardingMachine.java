@@ -70,11 +70,6 @@ public abstract class ForwardingMachine implements StateMachine {
     }
 
     @Override
-    public int commandVersion() {
-        return machine.commandVersion();
-    }
-
-    @Override
     public Optional<Versions> declaredVersions() {
         return machine.declaredVersions();
     }

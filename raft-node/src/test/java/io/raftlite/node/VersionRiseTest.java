@@ -12,6 +12,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.ports.LocalNodes;
 import io.raftlite.protocol.ApiRoute;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
@@ -32,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,10 +48,9 @@ class VersionRiseTest {
     private final LocalNodes<RaftNode> nodes = new LocalNodes<>();
     private final LocalNodes<RaftGroups> hosts = new LocalNodes<>();
 
-    /** A command is the version that it needs. Its result is the common version, as {@code apply} sees it. */
+    /** A command is the version that it needs. Its result is the version in force. */
     private static final class Program implements StateMachine {
         private final Optional<Versions> versions;
-        private volatile IntSupplier common = () -> 0;
 
         Program(Optional<Versions> versions) {
             this.versions = versions;
@@ -68,8 +67,8 @@ class VersionRiseTest {
         }
 
         @Override
-        public ByteBuffer apply(long index, ByteBuffer command) {
-            return LONGS.encode((long) common.getAsInt());
+        public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+            return LONGS.encode((long) entry.version());
         }
 
         @Override
@@ -80,7 +79,8 @@ class VersionRiseTest {
         /** The releases disagree about the state. */
         @Override
         public Snapshot snapshot() {
-            return Snapshot.of(new byte[] {(byte) commandVersion()});
+            return Snapshot.of(
+                    new byte[] {versions.map(Versions::latest).orElse(1).byteValue()});
         }
 
         @Override
@@ -104,11 +104,8 @@ class VersionRiseTest {
         NodeConfig.Builder config = id.equals("A")
                 ? NodeConfig.builder("hotel", id, Map.of(id, first))
                 : NodeConfig.joining(id, nodes.addresses().get(id), first).standby();
-        Program program = new Program(release);
-        RaftNode node = nodes.put(
-                id, RaftNode.start(config.inMemory().retryTimeout(LIMIT).build(), program));
-        program.common = node::commonVersion;
-        return node;
+        return nodes.put(
+                id, RaftNode.start(config.inMemory().retryTimeout(LIMIT).build(), new Program(release)));
     }
 
     private RaftNode ready(String id, Optional<Versions> release) throws Exception {
@@ -184,19 +181,46 @@ class VersionRiseTest {
     }
 
     @Test
-    void common_version_is_the_one_in_force_inside_apply_and_never_lower_outside() throws Exception {
-        RaftNode leader = ready("A", SECOND);
-        RaftNode follower = ready("B", SECOND);
-        await().atMost(LIMIT).until(() -> leader.commonVersion() == 2);
-        assertThat(submit(leader, 1)).isEqualTo(1);
+    void the_common_version_is_the_lowest_that_the_members_know() throws Exception {
+        RaftNode leader = ready("A", Optional.of(new Versions(1, 3, false)));
+        assertThat(commonVersionAt("A")).isEqualTo(3);
 
-        done(follower.raiseVersion(2));
-        nodes.stop("B");
-        nodes.reserve("C");
-        done(leader.change(add("C")));
+        ready("B", SECOND);
+        await().atMost(LIMIT).until(() -> commonVersionAt("A") == 2 && commonVersionAt("B") == 2);
 
-        assertThat(done(leader.fetchCommonVersion())).isEqualTo(2);
-        assertThat(submit(leader, 2)).isEqualTo(2);
+        ready("C", FIRST);
+        assertThat(commonVersionAt("A")).isEqualTo(1);
+        assertThat(leader.versionStatus().orElseThrow().inForce()).isEqualTo(1);
+    }
+
+    @Test
+    void the_common_version_is_the_one_in_force_while_a_member_does_not_respond() throws Exception {
+        RaftNode leader = ready("A", Optional.of(new Versions(1, 3, false)));
+        done(leader.raiseVersion(2));
+        nodes.reserve("B");
+
+        done(leader.change(add("B")));
+
+        await().atMost(LIMIT).until(() -> leader.status().configuration().contains(NodeId.of("B")));
+        assertThat(commonVersionAt("A")).isEqualTo(2);
+    }
+
+    @Test
+    void the_status_has_the_latest_version_for_the_common_version_of_other_nodes() throws Exception {
+        ready("A", SECOND);
+        ready("B", FIRST);
+
+        assertThat(number("A", ApiRoute.STATUS, "commandLevel")).isEqualTo(2);
+        assertThat(number("B", ApiRoute.STATUS, "commandLevel")).isEqualTo(1);
+    }
+
+    private long commonVersionAt(String id) throws IOException {
+        return number(id, ApiRoute.MACHINE_VERSION, "commonVersion");
+    }
+
+    private long number(String id, ApiRoute route, String field) throws IOException {
+        String url = nodes.addresses().get(id) + route.path();
+        return nodes.get(id).served().peers().get(url, LIMIT).get(field).getAsLong();
     }
 
     private ConfigurationChange add(String id) {

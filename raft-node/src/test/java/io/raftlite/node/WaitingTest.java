@@ -510,17 +510,16 @@ class WaitingTest {
     }
 
     @Test
-    void a_client_polls_a_node_that_cannot_wait_and_takes_its_version_for_the_first() throws Exception {
+    void a_client_polls_a_node_that_cannot_wait() throws Exception {
         URI address = URI.create("http://localhost:" + FreePorts.next());
         AtomicInteger polls = new AtomicInteger();
         RaftNode node = closing(RaftNode.start(
                 NodeConfig.builder("sums", "A", Map.of("A", address)).inMemory().build(),
                 new Sum(),
                 (own, api) -> exchange -> {
-                    // A proxy that drops the parameters, and hides the route.
+                    // A proxy that drops the parameters.
                     polls.addAndGet(exchange.getQueryString().contains("wait=") ? 1 : 0);
                     exchange.setQueryString("");
-                    exchange.setRelativePath(exchange.getRelativePath().replace("version", "unknown"));
                     api.handleRequest(exchange);
                 }));
         RaftClient client = closing(RaftClient.connect(List.of(address)));
@@ -531,6 +530,5 @@ class WaitingTest {
         done(node.submit(Sum.number(2)));
 
         assertThat(done(wait).result().getLong()).isEqualTo(2);
-        assertThat(done(client.commonVersion())).isOne();
     }
 }

@@ -14,10 +14,9 @@ final class ReleaseChecks {
         earlier.declaredVersions().ifPresent(old -> requireVersions(old, VersionModel.knownTo(later)));
         int existing = VersionModel.knownTo(later).existing();
         SafetyChecker.require(
-                existing <= Math.max(1, earlier.commandVersion())
-                        || earlier.declaredVersions().isPresent(),
-                () -> "existing data has the commandVersion of the earlier release, " + earlier.commandVersion()
-                        + ": the later one declares " + existing);
+                existing == 1 || earlier.declaredVersions().isPresent(),
+                () -> "existing data has version 1, because the earlier release declares none: the later one declares "
+                        + existing);
         List<String> misreadings = schemaOf(later).misreadings(schemaOf(earlier));
         SafetyChecker.require(
                 misreadings.isEmpty(),

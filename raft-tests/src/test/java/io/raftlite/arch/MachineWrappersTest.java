@@ -49,7 +49,6 @@ final class MachineWrappersTest {
             "CrashingMachine.close()",
             // The wrapper declares the versions of the store.
             "StoreMachine.declaredVersions()",
-            "StoreMachine.commandVersion()",
             "StoreMachine.versionNeededBy(ByteBuffer)");
 
     @ArchTest

@@ -203,7 +203,6 @@ final class ClientCalls {
                 row("scan, KEYS", i -> store.scan(key(i), "", 1, ScanOption.KEYS)),
                 row("count", i -> store.count(key(i))),
                 row("holder", i -> store.holder("held")),
-                row("commonVersion", i -> echo.commonVersion()),
                 row("status", i -> store.status()),
                 blocking(
                         "watch and close",

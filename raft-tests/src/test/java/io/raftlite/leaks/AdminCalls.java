@@ -8,6 +8,7 @@ import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Recovery;
 import io.raftlite.client.isolation.ClientApi;
+import io.raftlite.node.kv.CommandKind;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Executable;
@@ -121,8 +122,7 @@ final class AdminCalls {
             case "locks(String)" -> admin.locks("");
             case "onlyAt(long)" -> admin.onlyAt(1).members();
             case "protection(ClusterStatus)" -> admin.protection(admin.status());
-            case "raiseVersion(int)" ->
-                admin.raiseVersion(nodes.store.commonVersion().join());
+            case "raiseVersion(int)" -> admin.raiseVersion(CommandKind.VERSIONS.latest());
             // To succeed, each of these would need a damaged, a new or a lost node.
             case "planRepair(String)" -> mayBeRefused(() -> admin.planRepair("B"));
             case "repair(String,Duration,Consumer)" -> mayBeRefused(() -> admin.repair("B", WAIT, step -> {}));

@@ -78,7 +78,7 @@ class StoreUnderFaultsTest {
         halts += report.strikes().getOrDefault(Situation.HALT_AT_RISE.name(), 0L);
     }
 
-    /** Like release 1.5, this store has no versions, and refuses the commands that need a rise. */
+    /** This store knows only the version of existing data, and refuses the commands that need a rise. */
     private static final class EarlierStore extends SimulatedStore {
         EarlierStore(StoreChangeLog changeLog) {
             super(HISTORY_BYTES, changeLog);
@@ -86,12 +86,8 @@ class StoreUnderFaultsTest {
 
         @Override
         public Optional<Versions> declaredVersions() {
-            return Optional.empty();
-        }
-
-        @Override
-        public int commandVersion() {
-            return CommandKind.VERSIONS.existing();
+            int existing = CommandKind.VERSIONS.existing();
+            return Optional.of(new Versions(existing, existing, false));
         }
 
         @Override

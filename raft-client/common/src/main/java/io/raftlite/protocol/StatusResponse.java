@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param queryMillis for how long the latest slow query of the state machine has run; empty if none runs
  * @param store empty unless the state machine is the key-value store
  * @param restoreLimitBytes the maximum size of a backup, at a node that would keep it in its heap
- * @param commandLevel the version of the commands that the state machine knows
+ * @param commandLevel the latest version that the state machine declares, or 1; only nodes of release 2.0 read it
  * @param versions empty if the state machine declares none
  * @param givesUp the ids of the lost nodes in the plan whose restart the node awaits
  * @param bootstrap {@code majority} or {@code all}; empty for a node that joins, and in a run-time group

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.raftlite.client.FakeNode;
+import io.raftlite.client.Handles;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.calls.LeaderCaller;
+import io.raftlite.protocol.ApiRoute;
 import io.raftlite.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -95,7 +98,7 @@ class ClientSecurityTest {
         server.setHttpsConfigurator(new HttpsConfigurator(
                 new HandshakeCertificates.Builder().heldCertificate(own).build().sslContext()));
         server.createContext("/", exchange -> {
-            byte[] body = "{\"commonVersion\":1}".getBytes(StandardCharsets.UTF_8);
+            byte[] body = "{\"write\":true}".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -103,9 +106,11 @@ class ClientSecurityTest {
         server.start();
         URI node = URI.create("https://localhost:" + server.getAddress().getPort());
         try (RaftClient client = FakeNode.settings(node).authorities(file).build()) {
+            LeaderCaller leader = Handles.contextOf(client).leader();
+            ClientRequest rights = ClientRequest.get(ApiRoute.RIGHTS);
             // The first requests open connections, and each handshake reloads the file.
             for (int i = 0; i < 10; i++) {
-                client.commonVersion().join();
+                leader.send(rights).join();
             }
 
             Files.writeString(file, next.certificatePem());
@@ -113,7 +118,7 @@ class ClientSecurityTest {
             long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
             assertThatThrownBy(() -> {
                         while (deadline - System.nanoTime() > 0) {
-                            client.commonVersion().join();
+                            leader.send(rights).join();
                         }
                     })
                     .hasMessageContaining("trusted");

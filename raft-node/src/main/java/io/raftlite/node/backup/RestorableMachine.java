@@ -189,11 +189,6 @@ public final class RestorableMachine extends ForwardingMachine {
         return isInMemory ? OptionalLong.of(limitBytes()) : OptionalLong.empty();
     }
 
-    /** Returns the version of the commands that the state machine knows. */
-    public int commandLevel() {
-        return machine.commandVersion();
-    }
-
     /** Returns the progress of the open restore, if there is one. */
     public Optional<StatusResponse.Restoring> progress() {
         return Optional.ofNullable(pending)

@@ -84,10 +84,6 @@ public record GroupCall<T>(
         });
     }
 
-    public static GroupCall<Integer> commonVersion() {
-        return harmless(RunningGroup::fetchCommonVersion, RaftClient::commonVersion);
-    }
-
     public static GroupCall<Void> raiseVersion(int version) {
         return harmless(
                 member -> callsOf(member).raiseVersion(version).thenAccept(_ -> {}),

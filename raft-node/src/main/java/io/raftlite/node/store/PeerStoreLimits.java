@@ -35,7 +35,7 @@ final class PeerStoreLimits {
         Map<String, Long> now = new HashMap<>();
         for (String member : PeerApiClient.others(status)) {
             long last = members.getOrDefault(member, Long.MAX_VALUE);
-            Optional<PeerReport> latest = peers.ofProcess(member, PeerReport.Fact.STORE_LIMIT, sinceNanos);
+            Optional<PeerReport> latest = peers.ofProcess(member, sinceNanos);
             haveAllResponded &= latest.isPresent();
             now.put(
                     member,

@@ -81,7 +81,6 @@ final class CallbackTable {
                 future("RaftClient.count(String,ScanOption[])", t -> t.store.count("k")),
                 future("RaftClient.holder(String)", t -> t.store.holder("k")),
                 future("RaftClient.status()", t -> t.store.status()),
-                future("RaftClient.commonVersion()", t -> t.store.commonVersion()),
                 future(
                         "Transaction.submit()",
                         t -> t.store.transaction().get("k").set("k", "v").submit()));
@@ -112,7 +111,6 @@ final class CallbackTable {
                         .onlyAtSuccess(NEEDS_RESULT),
                 future("TypedClient.read(Object)", t -> t.typed().read(0L)),
                 future("TypedClient.read(Object,ReadOptions)", t -> t.typed().read(0L, STALE)),
-                future("TypedClient.commonVersion()", t -> t.typed().commonVersion()),
                 future(await, t -> t.counter.awaitState(bytes(0), atThirdResult(() -> {}), t.timeout)),
                 future(typedAwait, t -> t.typed().awaitState(0L, atThirdResult(() -> {}), t.timeout)),
                 function(await, (t, callback) -> t.counter.awaitState(bytes(0), atThirdResult(callback), NEVER))

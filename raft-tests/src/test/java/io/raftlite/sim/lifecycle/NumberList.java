@@ -116,6 +116,10 @@ final class NumberList implements StateMachine {
         return versions;
     }
 
+    private int latestVersion() {
+        return versions.map(Versions::latest).orElse(1);
+    }
+
     @Override
     public int versionNeededBy(ByteBuffer command) {
         return command.remaining() > Long.BYTES ? command.get(command.position() + Long.BYTES) : 1;
@@ -123,7 +127,7 @@ final class NumberList implements StateMachine {
 
     @Override
     public void validate(ByteBuffer command) {
-        if (versionNeededBy(command) > commandVersion()) {
+        if (versionNeededBy(command) > latestVersion()) {
             throw new IllegalArgumentException("the command is of a later release");
         }
     }
@@ -188,7 +192,7 @@ final class NumberList implements StateMachine {
         in.skipNBytes(MARK.length());
         summary = Summary.of(ByteBuffer.wrap(in.readNBytes(Summary.BYTES)));
         schema = in.readLong();
-        if (schema > commandVersion()) {
+        if (schema > latestVersion()) {
             // The state has changed by now, as in a machine that fails halfway.
             throw new IOException("the numbers have a newer schema");
         }
