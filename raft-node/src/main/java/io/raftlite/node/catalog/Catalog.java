@@ -9,7 +9,6 @@ import io.raftlite.node.catalog.CatalogCommand.Register;
 import io.raftlite.node.catalog.CatalogCommand.Report;
 import io.raftlite.node.catalog.CatalogCommand.Shrunk;
 import io.raftlite.node.catalog.GroupEntry.Membership;
-import io.raftlite.node.kv.CommandKind;
 import io.raftlite.placement.Planner;
 import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
@@ -34,6 +33,12 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
     public static final int MAX_GROUPS = 10_000;
 
     public static final int MAX_GROUPS_PER_NODE = Planner.MAX_GROUPS_PER_NODE;
+
+    /**
+     * The commands are the same in both versions. A node of release 2.0 begins new stores with version 4 until the catalog has risen. The
+     * existing version must never change: a catalog that has not risen names none in its data.
+     */
+    private static final Versions VERSIONS = new Versions(4, 5);
 
     /**
      * The whole catalog. It never changes, so any thread may read it.
@@ -304,9 +309,8 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
                 group.name(), group.with(members.after(group.members()), hasMoved ? Optional.empty() : group.move()));
     }
 
-    /** The catalog has the version with which new stores begin. Its own commands are the same in all versions. */
     @Override
     public Optional<Versions> declaredVersions() {
-        return Optional.of(new Versions(CommandKind.VERSION_OF_LAST_RELEASE, CommandKind.VERSIONS.latest()));
+        return Optional.of(VERSIONS);
     }
 }
