@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
     private static final String STORE_LIMITS =
-            "; until it rises, the store refuses to restore keys with a TTL, and some compare-and-sets of expiring keys";
+            "; until it rises, a restore of keys with a TTL needs every member, and some compare-and-sets fail";
 
     static GroupVersions of(GroupNodes nodes, List<StatusReport> all) {
         List<NodeState> members =

@@ -5,6 +5,7 @@ import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -25,7 +26,7 @@ record StoreRestore(long keys, long index) {
     private static final int EXCESS_PART = 10;
 
     /**
-     * Restores a verified file.
+     * Restores a verified file. Keys with a TTL raise the store to version 5 first.
      *
      * @throws StoreReplacement.NotEmptyException if the store had to be empty, and was not
      * @throws StoreReplacement.TooLargeException if a member could not hold the result
@@ -36,10 +37,6 @@ record StoreRestore(long keys, long index) {
         StoreCapacity capacity = machine.capacity();
         // The log time stays, because the live keys that have a TTL would expire early.
         BackupHeader header = BackupFormat.header(file);
-        if (size.ttlKeys() > 0 && machine.backups().versionInForce() < StoreTransaction.TTL_KEEPING_VERSION) {
-            throw StoreMachine.needsUpgrade(
-                    "this restore", "the backup has keys with a TTL, " + size.ttlKeys() + " in all");
-        }
         OptionalLong backupMillis = size.ttlKeys() > 0 ? OptionalLong.of(header.logTimeMillis()) : OptionalLong.empty();
         try (InputStream content = BackupFormat.content(file)) {
             long maxBytes = require(size, capacity, capacity.limitBytes());
@@ -48,6 +45,7 @@ record StoreRestore(long keys, long index) {
                             header,
                             StoreReplacement.content(onlyIfEmpty, maxBytes, backupMillis, content),
                             StoreReplacement.MAX_HEADER_BYTES + Files.size(file),
+                            size.ttlKeys() > 0 ? StoreTransaction.TTL_KEEPING_VERSION : VersionEntry.NONE,
                             StoreReplacement.announcement(),
                             report -> require(
                                     size, capacity, report.storeLimitBytes().orElse(capacity.limitBytes())));

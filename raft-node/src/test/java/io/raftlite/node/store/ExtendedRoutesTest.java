@@ -127,7 +127,7 @@ class ExtendedRoutesTest {
     void a_new_store_takes_any_key_while_a_member_is_down() throws Exception {
         try (OneNode other = OneNode.start()) {
             good(other.submit("SET k=v"));
-            addAbsentMember(other);
+            other.addAbsentLearner("Z");
 
             good(other.send("PUT", "/api/v1/kv/a%20b", "v"));
 
@@ -176,11 +176,6 @@ class ExtendedRoutesTest {
         return Files.write(directory.resolve("backup"), of.backup());
     }
 
-    private static void addAbsentMember(OneNode to) throws Exception {
-        String absent = "{'change':'add','id':'Z','voter':false,'url':'http://127.0.0.1:" + OneNode.closedPort() + "'}";
-        good(to.send("POST", "/api/v1/members", absent.replace('\'', '"')));
-    }
-
     private static String firstEvent(OneNode of, String part) throws Exception {
         URI events = URI.create(of.node().config().advertise() + "/api/v1/events");
         try (BufferedReader lines =
@@ -203,7 +198,7 @@ class ExtendedRoutesTest {
     void a_restore_that_cannot_raise_the_version_points_to_the_members() throws Exception {
         setBytes("backup/bytes");
         try (OneNode other = OneNode.atVersion3()) {
-            addAbsentMember(other);
+            other.addAbsentLearner("Z");
 
             HttpResponse<String> refused = other.restore("?force=true", node.backup());
 

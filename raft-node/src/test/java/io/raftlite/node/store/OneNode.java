@@ -1,5 +1,7 @@
 package io.raftlite.node.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.JsonElement;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
@@ -161,6 +163,14 @@ public final class OneNode implements AutoCloseable {
         }
         CLOSED.add(socket);
         return socket.getLocalPort();
+    }
+
+    /** Adds a member that never runs. It keeps the version from rising. */
+    void addAbsentLearner(String id) throws Exception {
+        String change =
+                "{'change':'add','id':'" + id + "','voter':false,'url':'http://127.0.0.1:" + closedPort() + "'}";
+        HttpResponse<String> response = send("POST", "/api/v1/members", change.replace('\'', '"'));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     public RaftNode node() {

@@ -41,6 +41,13 @@ class VersionFiveTest {
         return node;
     }
 
+    /** Returns a store that cannot rise, because its learner Z is down. */
+    private static OneNode heldAt(int version) throws Exception {
+        OneNode node = at(version);
+        node.addAbsentLearner("Z");
+        return node;
+    }
+
     private static void raise(OneNode node, int version) throws Exception {
         assertThat(node.send("POST", "/api/v1/members/upgrade", "{\"to\":" + version + "}")
                         .statusCode())
@@ -313,14 +320,53 @@ class VersionFiveTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void a_restore_of_keys_with_a_ttl_raises_an_older_store(int version) throws Exception {
+        byte[] backup = backupWithTtl("cart");
+        try (OneNode node = at(version);
+                RaftClient client = clientOf(node)) {
+            assertThat(node.restore("", backup).body()).contains("\"keys\":1");
+
+            assertLastsAMonth(client, "cart", "saved");
+            assertThat(versionOf(node)).isEqualTo(5);
+        }
+    }
+
     @Test
-    void an_older_store_refuses_to_restore_keys_with_a_ttl() throws Exception {
-        byte[] backup = backupWithExpiringKeys();
+    void the_restore_of_a_program_raises_an_older_store_too(@TempDir Path files) throws Exception {
+        Path file = Files.write(files.resolve("backup"), backupWithTtl("cart"));
         try (OneNode node = at(4);
                 RaftClient client = clientOf(node)) {
-            assertThat(node.restore("", backup).body()).contains("raft-client members upgrade");
+            node.node().restore(file);
 
+            assertLastsAMonth(client, "cart", "saved");
+            assertThat(versionOf(node)).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void a_store_that_cannot_rise_refuses_to_restore_keys_with_a_ttl() throws Exception {
+        byte[] backup = backupWithTtl("cart");
+        try (OneNode node = heldAt(4);
+                RaftClient client = clientOf(node)) {
+            HttpResponse<String> refusal = node.restore("", backup);
+
+            assertThat(refusal.statusCode()).isEqualTo(409);
+            assertThat(refusal.body()).contains("cannot rise from version 4 to 5: Z does not respond");
             assertThat(client.count("").join()).isZero();
+            assertThat(versionOf(node)).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void a_restore_that_is_refused_for_another_reason_raises_no_version() throws Exception {
+        byte[] backup = backupWithTtl("cart");
+        try (OneNode node = at(4)) {
+            node.submit("SET k=v");
+
+            assertThat(node.restore("", backup).body()).contains("not-empty");
+
             assertThat(versionOf(node)).isEqualTo(4);
         }
     }
