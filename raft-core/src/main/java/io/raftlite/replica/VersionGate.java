@@ -118,11 +118,6 @@ final class VersionGate {
         return applied.inForce() < declared.latest();
     }
 
-    /** See {@link Replica#awaitsUpgrade}. */
-    boolean awaitsUpgrade() {
-        return isBehind() && (!isNewGroup || applied.hasCommands());
-    }
-
     boolean isInForce(int version) {
         return version <= applied.inForce();
     }
@@ -162,7 +157,7 @@ final class VersionGate {
     }
 
     private int limitForCommands() {
-        return members == null ? 0 : Math.min(declared.latest(), members.limitForCommands());
+        return members == null ? 0 : declared.latest();
     }
 
     /** Returns why a command that does not {@linkplain #holds wait} is refused; empty if it passes. */
@@ -329,7 +324,7 @@ final class VersionGate {
         if (isBeginning()) {
             // A founder that stays away has no data yet, and must not leave the group with its oldest rules.
             nextPollNanos = now + config.heartbeat().toNanos();
-            int first = Math.min(known.common(), Objects.requireNonNull(members).limitForNewGroup());
+            int first = known.common();
             boolean isDecided =
                     known.isComplete() || isInForce(first) || (now - sinceNanos >= pollNanos() && hasMajority(known));
             hasBegun = isDecided && append(first);

@@ -34,14 +34,4 @@ public interface VersionPoll {
     default String name(NodeId member) {
         return member.value();
     }
-
-    /** Returns the highest version to which a command that needs it may raise the group. A higher one takes a request. */
-    default int limitForCommands() {
-        return Integer.MAX_VALUE;
-    }
-
-    /** Returns the highest version with which a new group may begin. Must not block. */
-    default int limitForNewGroup() {
-        return Integer.MAX_VALUE;
-    }
 }

@@ -77,7 +77,7 @@ class RecordedGroupsTest {
     }
 
     @Test
-    void new_stores_of_an_old_cluster_begin_with_version_4_until_its_catalog_has_risen() throws Exception {
+    void a_new_store_begins_with_version_5_although_the_catalog_has_never_risen() throws Exception {
         unzip();
         NodeConfig config = NodeConfig.builder(
                         "shop", "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
@@ -91,9 +91,8 @@ class RecordedGroupsTest {
             RaftNode catalog = node.catalog().orElseThrow();
             catalog.ready().get(1, MINUTES);
 
-            assertThat(versionOfNewStore(node, "before")).isEqualTo(4);
-            catalog.raiseVersion(5).get(1, MINUTES);
-            assertThat(versionOfNewStore(node, "after")).isEqualTo(5);
+            assertThat(versionOfNewStore(node, "carts")).isEqualTo(5);
+            assertThat(catalog.versionStatus().orElseThrow().inForce()).isEqualTo(4);
         }
     }
 

@@ -291,7 +291,7 @@ final class MembersCommand extends Subcommand {
             context.print(new Raised(1, 1), List.of("no member that responds declares versions; nothing was done"));
             return ExitCode.DONE;
         }
-        // The catalog has the version of new stores, and --to may mean a higher one of another machine.
+        // The catalog has versions of its own, and --to may mean a higher one of another machine.
         boolean isBeyondCatalog = group.equals(OverviewResponse.CATALOG) && wanted.orElse(0) > versions.latest();
         Raised raised = new Raised(
                 Math.max(1, versions.inForce()),

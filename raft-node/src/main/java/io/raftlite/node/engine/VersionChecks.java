@@ -9,7 +9,6 @@ import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.calls.Call;
-import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.members.PeerVersions;
 import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
@@ -31,24 +30,12 @@ import java.util.stream.IntStream;
 final class VersionChecks implements VersionPoll {
     private final Engine engine;
     private final NodeStateMachine machine;
-    private final EngineHost host;
     private final PeerVersions peers;
 
     VersionChecks(Engine engine, NodeStateMachine machine, EngineHost host) {
         this.engine = engine;
         this.machine = machine;
-        this.host = host;
         this.peers = host.peerVersions();
-    }
-
-    @Override
-    public int limitForCommands() {
-        return machine.store().isPresent() ? CommandKind.VERSION_OF_LAST_RELEASE : Integer.MAX_VALUE;
-    }
-
-    @Override
-    public int limitForNewGroup() {
-        return host.awaitsUpgrade() ? limitForCommands() : Integer.MAX_VALUE;
     }
 
     @Override

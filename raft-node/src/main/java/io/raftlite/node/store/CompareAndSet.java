@@ -28,8 +28,8 @@ import java.util.function.Function;
 /**
  * Replaces the expected value of a key, which keeps its TTL or lease.
  *
- * <p>Below version 5, no command can do that. The key is then read first: one that expires is refused, and any other is set only if it is
- * still as it was read.
+ * <p>Below version 5, no command can do that, so the command raises the store. It cannot while a member is down, or under a leader of
+ * release 2.0. The key is then read first: one that expires is refused, and any other is set only if it is still as it was read.
  *
  * @param set the key and its new value
  */
@@ -95,6 +95,10 @@ record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWr
     }
 
     private static RaftException needsUpgrade(String reason) {
-        return StoreMachine.needsUpgrade("this compare-and-set", reason);
+        return new Rejected(
+                Rejected.Reason.CONFLICT,
+                "this compare-and-set needs version " + StoreTransaction.TTL_KEEPING_VERSION + " of the store: "
+                        + reason
+                        + "; nothing was done. Start every member, and raise the store: raft-client members upgrade");
     }
 }

@@ -167,8 +167,14 @@ public final class OneNode implements AutoCloseable {
 
     /** Adds a member that never runs. It keeps the version from rising. */
     void addAbsentLearner(String id) throws Exception {
-        String change =
-                "{'change':'add','id':'" + id + "','voter':false,'url':'http://127.0.0.1:" + closedPort() + "'}";
+        changeMembers("{'change':'add','id':'" + id + "','voter':false,'url':'http://127.0.0.1:" + closedPort() + "'}");
+    }
+
+    void removeMember(String id) throws Exception {
+        changeMembers("{'change':'remove','id':'" + id + "'}");
+    }
+
+    private void changeMembers(String change) throws Exception {
         HttpResponse<String> response = send("POST", "/api/v1/members", change.replace('\'', '"'));
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }

@@ -55,6 +55,9 @@ class ReusedKeysTest {
         atThree = withLeases(OneNode.atVersion3());
         atFour = withLeases(OneNode.atVersion3());
         rise(atFour);
+        // Else the first compare-and-set would raise them.
+        atThree.addAbsentLearner("Z");
+        atFour.addAbsentLearner("Z");
     }
 
     @AfterAll
@@ -148,11 +151,13 @@ class ReusedKeysTest {
     @Test
     void retry_after_a_rise_gets_the_result_from_before_it() throws Exception {
         try (OneNode node = withLeases(OneNode.atVersion3())) {
+            node.addAbsentLearner("Z");
             Map<Pair, String> results = new HashMap<>();
             for (Pair pair : differentRequests()) {
                 results.put(pair, pair.first.sendTo(node, pair.key));
             }
 
+            node.removeMember("Z");
             rise(node);
 
             for (Pair pair : differentRequests()) {

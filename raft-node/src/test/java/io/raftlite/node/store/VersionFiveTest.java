@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What version 5 of the store corrects, and how an older store refuses the same calls. */
+/** What version 5 of the store corrects, and what an older store does with the same calls. */
 class VersionFiveTest {
     private static final Duration MONTH = Duration.ofDays(30);
     private static final String COMPARE = "/api/v1/compare-and-set";
@@ -93,8 +93,23 @@ class VersionFiveTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
-    void an_older_store_refuses_only_the_compare_and_set_of_an_expiring_key(int version) throws Exception {
+    void a_compare_and_set_raises_an_older_store(int version) throws Exception {
         try (OneNode node = at(version);
+                RaftClient client = clientOf(node)) {
+            setForAMonth(client, "worker", "is idle");
+
+            assertThat(client.compareAndSet("worker", "is idle", "is busy").join())
+                    .isTrue();
+
+            assertLastsAMonth(client, "worker", "is busy");
+            assertThat(versionOf(node)).isEqualTo(5);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void a_store_that_cannot_rise_refuses_only_the_compare_and_set_of_an_expiring_key(int version) throws Exception {
+        try (OneNode node = heldAt(version);
                 RaftClient client = clientOf(node)) {
             setForAMonth(client, "worker", "is idle");
             client.set("motd", "good day").join();
@@ -118,7 +133,7 @@ class VersionFiveTest {
 
     @Test
     void a_write_of_the_same_value_fails_no_compare_and_set_in_an_older_store() throws Exception {
-        try (OneNode node = at(4);
+        try (OneNode node = heldAt(4);
                 RaftClient client = clientOf(node)) {
             for (int round = 0; round < 5; round++) {
                 client.set("k", "a b").join();
@@ -134,7 +149,7 @@ class VersionFiveTest {
 
     @Test
     void a_key_that_gets_a_ttl_during_a_compare_and_set_keeps_it_in_an_older_store() throws Exception {
-        try (OneNode node = at(4);
+        try (OneNode node = heldAt(4);
                 RaftClient client = clientOf(node)) {
             client.set("worker", "is idle").join();
             Calls calls = node.node().served().calls();
@@ -159,7 +174,7 @@ class VersionFiveTest {
     @Test
     void the_retry_of_a_compare_and_set_gets_its_result_before_and_after_the_rise() throws Exception {
         String body = "{\"key\":\"k\",\"expected\":\"1\",\"value\":\"2\"}";
-        try (OneNode node = at(4)) {
+        try (OneNode node = heldAt(4)) {
             node.submit("SET k=1");
             assertThat(node.sendWithKey("POST", COMPARE, body, "once").statusCode())
                     .isEqualTo(200);
@@ -169,6 +184,7 @@ class VersionFiveTest {
             assertThat(node.sendWithKey("POST", COMPARE, body, "once").body()).contains("\"replayed\":true");
             assertThat(node.sendWithKey("POST", COMPARE, body, "early").statusCode())
                     .isEqualTo(409);
+            node.removeMember("Z");
             raise(node, 5);
             assertThat(node.sendWithKey("POST", COMPARE, body, "once").body()).contains("\"replayed\":true");
             assertThat(node.sendWithKey("POST", COMPARE, body, "early").statusCode())
