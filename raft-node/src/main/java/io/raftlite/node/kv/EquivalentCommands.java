@@ -7,6 +7,7 @@ import io.raftlite.protocol.StoreTransaction.Step;
 import io.raftlite.protocol.StoreTransaction.Test;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /** The commands that stand for a step or a transaction, in the log and in the comparison of retries. */
 public final class EquivalentCommands {
@@ -64,6 +65,18 @@ public final class EquivalentCommands {
                 .filter(condition -> !condition.key().equals(only.key()) || !mayBeEntityTag(condition))
                 .toList();
         return others.isEmpty() ? of(only) : new StoreTransaction(others, steps).encoded();
+    }
+
+    /** Returns all that version 5 compares of a transaction whose only step writes one key; empty for any other command. */
+    public static Optional<ByteBuffer> ofSingleWrite(ByteBuffer command) {
+        return Optional.of(command)
+                .filter(CommandKind::isTransaction)
+                .map(StoreTransaction::decode)
+                .filter(transaction -> {
+                    List<Step> steps = withoutChanges(transaction).steps();
+                    return steps.size() == 1 && changesOneKey(steps.getFirst());
+                })
+                .map(EquivalentCommands::withAllEntityTags);
     }
 
     /** Returns the command with every entity tag as a version, also one that the receiving node took for that of another cluster. */

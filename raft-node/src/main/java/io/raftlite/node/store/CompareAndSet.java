@@ -37,6 +37,12 @@ record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWr
     private static final int MAX_ATTEMPTS = 100;
 
     @Override
+    public ByteBuffer command() {
+        Step change = new Step(Action.CHANGE, set.key(), set.value(), 0, 0);
+        return new StoreTransaction(List.of(hasValue()), List.of(change)).encoded();
+    }
+
+    @Override
     public CompletableFuture<Applied> run(
             Origin origin, BiFunction<ByteBuffer, Origin, CompletableFuture<Applied>> submit) {
         return attempt(origin, submit, 1);
@@ -47,8 +53,7 @@ record CompareAndSet(Calls calls, Content expected, Step set) implements StoreWr
         if (number > MAX_ATTEMPTS) {
             return failedFuture(needsUpgrade("the key '" + set.key() + "' is set to the same value again and again"));
         }
-        Step change = new Step(Action.CHANGE, set.key(), set.value(), 0, 0);
-        return submit.apply(new StoreTransaction(List.of(hasValue()), List.of(change)).encoded(), origin)
+        return submit.apply(command(), origin)
                 .exceptionallyCompose(failure -> isBelowVersion(failure)
                         ? calls.read(Query.scan(Scan.of(set.key())))
                                 .thenCompose(read -> setIfUnchanged(read, command -> submit.apply(command, origin)))

@@ -5,7 +5,7 @@
  * <pre>
  *   {@code StoreMachine}    the state machine with memory limits: {@code StoreCapacity}, {@code ClientQuotas}
  *   {@code KeyValueRoutes}  all routes, from the classes named Handlers
- *   {@code StoreWrites}     submits their commands
+ *   {@code StoreWrites}     submits their commands, past the {@code ReusedKeyDetector}
  *   {@code ChangeHistory}   the latest changes, which {@code Watches} streams to clients
  *   {@code StoreMonitor}    periodic work: {@code AbandonedLoadCleaner}, {@code PeerStoreLimits}
  *   {@code StoreRestore}    restores a backup

@@ -1,5 +1,6 @@
 package io.raftlite.node.store;
 
+import static io.raftlite.node.store.ApiResponses.good;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,13 +8,18 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Which requests count as the same under one idempotency key, before and after the store rises to version 4. */
+/** Which requests count as the same under one idempotency key, before and after the store rises. */
 class ReusedKeysTest {
     private static final String REUSED = "was used for another command";
     private static final String RESTORE = "/api/v1/restore?force=true";
@@ -31,15 +37,20 @@ class ReusedKeysTest {
     private static OneNode atThree;
     private static OneNode atFour;
 
-    private record Request(String method, String path, String body, String ifMatch) {
+    private record Request(String method, String path, String body, String header) {
         Request(String method, String path, String body) {
             this(method, path, body, "");
         }
 
+        Request with(String condition) {
+            return new Request(method, path, body, condition);
+        }
+
         String sendTo(OneNode node, String key) throws Exception {
             Map<String, JsonElement> headers = new HashMap<>(Map.of("Idempotency-Key", new JsonPrimitive(key)));
-            if (!ifMatch.isEmpty()) {
-                headers.put("If-Match", new JsonPrimitive(ifMatch));
+            if (!header.isEmpty()) {
+                String[] parts = header.split(": ", 2);
+                headers.put(parts[0], new JsonPrimitive(parts[1]));
             }
             return new String(
                     node.send(method, "/api/v1/" + path, headers, body.getBytes(UTF_8))
@@ -137,12 +148,12 @@ class ReusedKeysTest {
     }
 
     @Test
-    void version_3_gives_nobody_the_lock_or_the_lease_of_another() throws Exception {
-        for (Pair pair : differentRequests().subList(0, 2)) {
+    void version_3_refuses_another_request_and_repeats_the_same() throws Exception {
+        for (Pair pair : differentRequests()) {
             String first = pair.first.sendTo(atThree, pair.key);
 
-            assertThat(pair.second.sendTo(atThree, pair.key)).contains(REUSED);
-            assertThat(pair.first.sendTo(atThree, pair.key)).isEqualTo(first);
+            assertThat(pair.second.sendTo(atThree, pair.key)).as(pair.key).contains(REUSED);
+            assertThat(withoutMark(pair.first.sendTo(atThree, pair.key))).isEqualTo(first);
         }
         assertThat(atThree.node().served().report().versions().orElseThrow().inForce())
                 .isEqualTo(3);
@@ -194,24 +205,121 @@ class ReusedKeysTest {
         }
     }
 
-    @Test
-    void version_4_ignores_if_match_whatever_is_written() throws Exception {
-        for (Request plain : List.of(
+    static List<Request> writesOfOneKey() {
+        return List.of(
                 new Request("PUT", "kv/m", "v"),
+                new Request("DELETE", "kv/m", ""),
                 new Request("PUT", "kv/m?ttl=1h", "v"),
                 new Request("PUT", "kv/m?lease=" + ONE, "v"),
                 new Request("POST", "kv/m", "{\"base64\":\"/w==\"}"),
                 new Request("PUT", "kv/m%20n", "v"),
-                new Request("DELETE", "kv/m%20n", ""))) {
-            String key = plain.method + plain.path;
-            String first = plain.sendTo(atFour, key);
+                new Request("DELETE", "kv/m%20n", ""));
+    }
 
-            for (String tag : List.of("\"1\"", "*", "\"1-0\"")) {
-                String again = new Request(plain.method, plain.path, plain.body, tag).sendTo(atFour, key);
+    @ParameterizedTest
+    @MethodSource("writesOfOneKey")
+    void version_4_refuses_a_write_with_another_condition_and_repeats_the_same(Request write) throws Exception {
+        List<String> conditions = List.of(
+                "", "If-Match: *", "If-Match: \"1\"", "If-Match: \"2\"", "If-None-Match: *", "If-None-Match: \"1\"");
+        for (String condition : conditions) {
+            String key = (write.method + write.path + condition).replace('"', '_');
+            String first = write.with(condition).sendTo(atFour, key);
 
-                assertThat(again).contains("\"replayed\":true");
-                assertThat(withoutMark(again)).isEqualTo(first);
+            for (String other : conditions) {
+                if (!other.equals(condition)) {
+                    assertThat(write.with(other).sendTo(atFour, key))
+                            .as("%s, then %s", condition, other)
+                            .contains(REUSED);
+                }
             }
+            assertThat(withoutMark(write.with(condition).sendTo(atFour, key))).isEqualTo(first);
+        }
+    }
+
+    private static Request setIfVersion(long version) {
+        return new Request(
+                "POST",
+                "txn",
+                "{\"if\":[{\"key\":\"n\",\"version\":" + version + "}],\"then\":[{\"set\":\"n\",\"value\":\"v\"}]}");
+    }
+
+    private static Request putIfVersion(long version) {
+        return new Request("PUT", "kv/n", "v", "If-Match: \"" + version + "\"");
+    }
+
+    private static long write(OneNode node) throws Exception {
+        return good(node.submit("SET n=old")).get("index").getAsLong();
+    }
+
+    @Test
+    void a_write_with_an_older_version_of_its_key_is_not_acknowledged() throws Exception {
+        for (OneNode node : List.of(atThree, atFour)) {
+            for (LongFunction<Request> request :
+                    List.<LongFunction<Request>>of(ReusedKeysTest::putIfVersion, ReusedKeysTest::setIfVersion)) {
+                long older = write(node);
+                long current = write(node);
+                String key = "if-" + current;
+                String first = request.apply(current).sendTo(node, key);
+
+                assertThat(first).contains("\"success\":true");
+                assertThat(request.apply(older).sendTo(node, key)).contains(REUSED);
+                assertThat(withoutMark(request.apply(current).sendTo(node, key)))
+                        .isEqualTo(first);
+            }
+        }
+    }
+
+    @Test
+    void the_condition_of_a_write_before_version_5_counts_after_the_rise_and_a_restart(@TempDir Path data)
+            throws Exception {
+        NodeConfig config = OneNode.onDisk(data).build();
+        long older;
+        long current;
+        try (OneNode node = OneNode.atVersion3(config)) {
+            older = write(node);
+            current = write(node);
+            assertThat(putIfVersion(current).sendTo(node, "once")).contains("\"success\":true");
+            node.node().raiseVersion(5).join();
+
+            assertThat(putIfVersion(older).sendTo(node, "once")).contains(REUSED);
+            node.node().takeSnapshot().join();
+        }
+
+        try (OneNode node = OneNode.start(config)) {
+            assertThat(putIfVersion(older).sendTo(node, "once")).contains(REUSED);
+            assertThat(putIfVersion(current).sendTo(node, "once")).contains("\"replayed\":true");
+        }
+    }
+
+    /** A node of release 2.0 submits the transaction alone. */
+    @Test
+    void a_write_through_an_earlier_node_keeps_its_result_whatever_else_has_had_its_key() throws Exception {
+        long older = write(atFour);
+        long current = write(atFour);
+        StoreTransaction transaction =
+                new StoreTransaction(List.of(Condition.ofVersion("n", current)), List.of(Step.set("n", "v")));
+        long index = atFour.node()
+                .submit(transaction.encoded(), new Origin.Keyed("earlier"))
+                .join()
+                .index();
+
+        var _ = putIfVersion(older).sendTo(atFour, "earlier");
+
+        assertThat(putIfVersion(index).sendTo(atFour, "earlier")).contains(REUSED);
+        assertThat(new Request("PUT", "kv/n", "v").sendTo(atFour, "earlier")).contains(REUSED);
+        assertThat(putIfVersion(current).sendTo(atFour, "earlier"))
+                .contains("\"index\":" + index + ",", "\"replayed\":true");
+    }
+
+    @Test
+    void a_write_and_its_retry_take_no_no_ops_at_version_5() throws Exception {
+        try (OneNode node = OneNode.start()) {
+            long current = write(node);
+
+            var _ = putIfVersion(current).sendTo(node, "once");
+            var _ = putIfVersion(current).sendTo(node, "once");
+
+            assertThat(write(node)).isEqualTo(current + 2);
         }
     }
 
