@@ -142,7 +142,10 @@ final class BackupBootstrap {
         }
     }
 
-    /** Release 1.10 leaves the keys with a TTL out of the first snapshot, so a founder that runs it must not share this log. */
+    /**
+     * Founders of release 2.0 compute the same id. It differs for keys with a TTL, because a cluster that release 1.10 has started from the
+     * same backup lacks them, and may still run.
+     */
     private static String clusterId(NodeConfig config, InitialBackup backup) throws IOException {
         boolean hasTtlKeys = StoreBackup.isOfStore(backup.file())
                 && StoreReplacement.measure(backup.file()).ttlKeys() > 0;
