@@ -118,6 +118,11 @@ final class VersionGate {
         return applied.inForce() < declared.latest();
     }
 
+    /** See {@link Replica#awaitsFirstVersion}. */
+    boolean awaitsFirstVersion() {
+        return isNewGroup && !applied.hasCommands() && isBehind();
+    }
+
     boolean isInForce(int version) {
         return version <= applied.inForce();
     }
@@ -137,10 +142,7 @@ final class VersionGate {
 
     /** Returns whether this is a new group whose first version is not in force yet. */
     boolean isBeginning() {
-        return isNewGroup
-                && !applied.hasCommands()
-                && isBehind()
-                && !(hasBegun && raft.leadsIn(term) && isInForce(appended));
+        return awaitsFirstVersion() && !(hasBegun && raft.leadsIn(term) && isInForce(appended));
     }
 
     /** Returns whether a command that needs this version must wait. */
@@ -371,7 +373,10 @@ final class VersionGate {
                         + ": " + String.join(", and ", objections) + "; upgrade, start or remove each of them first"));
     }
 
-    /** Appends an entry for each version up to this one. Returns false if the core has refused them, as when it is overloaded. */
+    /**
+     * Appends an entry for each version up to this one, because a member halts at an entry that skips a version. Returns false if the core
+     * has refused them, as when it is overloaded.
+     */
     private boolean append(int version) {
         if (isInForce(version)) {
             return true;

@@ -42,7 +42,7 @@ class RecordedCatalogTest {
             await().atMost(LIMIT)
                     .until(() ->
                             http.send(request("/readyz").build(), discarding()).statusCode() == 200);
-            assertThat(versions(http)).isEqualTo(new VersionInfo(4, 4, 5, false, 0));
+            assertThat(versions(http)).isEqualTo(new VersionInfo(4, 4, 5, false, 0, false));
 
             http.send(
                     request(ApiRoute.UPGRADE.path())
@@ -50,7 +50,7 @@ class RecordedCatalogTest {
                             .build(),
                     discarding());
 
-            assertThat(versions(http)).isEqualTo(new VersionInfo(5, 4, 5, true, 0));
+            assertThat(versions(http)).isEqualTo(new VersionInfo(5, 4, 5, true, 0, false));
         }
     }
 

@@ -8,15 +8,17 @@ package io.raftlite.protocol;
  * @param latest the highest version that the member knows
  * @param risen whether the group has ever risen
  * @param neededByTimer the higher version for which the next timer waits; 0 if none does, or the member does not lead
+ * @param beginning whether the group is new, and may still rise by itself before its first command
  */
 public record VersionInfo(
         long inForce,
         long existing,
         long latest,
         boolean risen,
-        @Omitted long neededByTimer) {
+        @Omitted long neededByTimer,
+        @Omitted boolean beginning) {
     /** Stands for a program that declares no versions. */
-    public static final VersionInfo NONE = new VersionInfo(0, 0, 0, false, 0);
+    public static final VersionInfo NONE = new VersionInfo(0, 0, 0, false, 0, false);
 
     /** Returns whether the member can run a group that has risen to a version. */
     public boolean knows(long version) {

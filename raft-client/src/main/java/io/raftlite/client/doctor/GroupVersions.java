@@ -116,7 +116,10 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
                     latest() > inForce()
                             ? "finish the upgrade, or go back, one node at a time"
                             : "finish the upgrade"));
-        } else if (isComplete && latest() > inForce() && findings.isEmpty()) {
+        } else if (isComplete
+                && latest() > inForce()
+                && findings.isEmpty()
+                && declared().noneMatch(VersionInfo::beginning)) {
             findings.add(Findings.of(
                     false,
                     inForce + ", while every member knows version " + latest() + (isStore() ? STORE_LIMITS : ""),
