@@ -55,7 +55,7 @@ class MixedRollbackTest {
     @Test
     void a_cluster_goes_back() throws Exception {
         cluster = new RealCluster(directory, 1);
-        foundWithEarlierRelease();
+        found();
         logs.add("");
         awaitHealth();
         increment("", nextKey());
@@ -66,7 +66,6 @@ class MixedRollbackTest {
         cluster.start("A");
         cluster.options();
         awaitHealth();
-        restart(Jars.nodeJar());
         goBack();
 
         cluster.join("B", "A");
@@ -99,9 +98,8 @@ class MixedRollbackTest {
     @Test
     void a_cluster_with_groups_goes_back() throws Exception {
         cluster = new RealCluster(directory, 3, "--groups");
-        foundWithEarlierRelease();
+        found();
         awaitHealth();
-        restart(Jars.nodeJar());
         client("groups create orders --on A,B");
         increment("/groups/orders", nextKey());
         Path backup = backUp("/groups/orders", "orders.raft");
@@ -140,10 +138,8 @@ class MixedRollbackTest {
         assertThat(incrementAll(key)).isEqualTo(counts);
     }
 
-    /** A cluster that this release founds has a version that the earlier one lacks. */
-    private void foundWithEarlierRelease() throws InterruptedException {
+    private void found() {
         cluster.useIds();
-        cluster.names().forEach(name -> cluster.version(name, earlier::nodeJar));
         cluster.startAll();
     }
 

@@ -81,13 +81,29 @@ class MixedStoreTest {
             return out.toByteArray();
         }
 
+        /** Returns an {@link ApplyContext} of this store's release. */
+        private Object entry(long index, int version) throws ReflectiveOperationException {
+            return load(ApplyContext.class)
+                    .getConstructor(long.class, long.class, int.class)
+                    .newInstance(index, index, version);
+        }
+
+        private Class<?> load(Class<?> type) throws ClassNotFoundException {
+            return machine.getClass().getClassLoader().loadClass(type.getName());
+        }
+
+        Object identity(long index, int version, ByteBuffer command) throws ReflectiveOperationException {
+            return machine.getClass()
+                    .getMethod("identity", load(ApplyContext.class), ByteBuffer.class)
+                    .invoke(machine, entry(index, version), command.duplicate());
+        }
+
+        /** Restores a backup with its keys that have a TTL. */
         Object replace(long index, long maxBytes, byte[] backup) throws ReflectiveOperationException {
             Supplier<InputStream> content = () ->
-                    StoreReplacement.content(false, maxBytes, OptionalLong.empty(), new ByteArrayInputStream(backup));
-            Class<?> type = machine.getClass().getClassLoader().loadClass(StoreReplacement.class.getName());
-            // Release 1.10 takes the index alone.
-            Object entry = type == StoreReplacement.class ? new ApplyContext(index, 0, 4) : (Object) index;
-            return call(type, null, "apply", content, entry, machine, (LongConsumer) bytes -> {});
+                    StoreReplacement.content(false, maxBytes, OptionalLong.of(0), new ByteArrayInputStream(backup));
+            LongConsumer accepted = _ -> {};
+            return call(load(StoreReplacement.class), null, "apply", content, entry(index, 5), machine, accepted);
         }
     }
 
@@ -104,10 +120,11 @@ class MixedStoreTest {
                 assertThat(current.call("apply", index, index, command.duplicate()))
                         .as("command %d", index)
                         .isEqualTo(earlier.call("apply", index, index, command.duplicate()));
-                assertThat(((KeyValueMachine) current.machine)
-                                .identity(new ApplyContext(index, index, 3), command.duplicate()))
-                        .as("identity %d", index)
-                        .isEqualTo(earlier.call("identity", command.duplicate()));
+                for (int version = 3; version <= 5; version++) {
+                    assertThat(current.identity(index, version, command))
+                            .as("identity %d at version %d", index, version)
+                            .isEqualTo(earlier.identity(index, version, command));
+                }
                 ByteBuffer query =
                         random.nextInt(4) > 0 ? Query.get(key()) : Query.scan(new Scan(part(), key(), 5, Set.of()));
                 assertThat(current.call("query", query.duplicate())).isEqualTo(earlier.call("query", query));
@@ -173,7 +190,8 @@ class MixedStoreTest {
         Condition condition =
                 random.nextBoolean() ? Condition.ofValue(key, "7") : Condition.ofVersion(key, random.nextInt(2));
         Step set = new Step(Action.SET, key, value(), random.nextBoolean() ? lease() : 0, 0);
-        return new StoreTransaction(List.of(condition), List.of(random.nextBoolean() ? set : Step.delete(key)));
+        List<Step> steps = List.of(set, Step.delete(key), new Step(Action.CHANGE, key, value(), 0, 0));
+        return new StoreTransaction(List.of(condition), List.of(steps.get(random.nextInt(steps.size()))));
     }
 
     private long lease() {
