@@ -66,8 +66,8 @@ class MixedLocksTest {
                             default -> ReadWriteLock.write(client, "shared", WAIT);
                         }) {
                             journal.write(("+ " + holder + "\\n").getBytes());
-                            // Two permits are held at once only if the work outlasts an acquisition on a busy machine.
-                            Thread.sleep(kind.equals("permit") ? (long) (Math.random() * 400) : 10);
+                            // Two permits, or two read locks, are held at once only if the work outlasts an acquisition on a busy machine.
+                            Thread.sleep(kind.equals("permit") || kind.equals("read") ? (long) (Math.random() * 400) : 10);
                             journal.write(("- " + holder + "\\n").getBytes());
                         } catch (Exception failure) {
                             System.out.println("failed: " + holder + ": " + failure);
