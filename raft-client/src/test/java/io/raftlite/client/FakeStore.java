@@ -5,11 +5,11 @@ import com.google.gson.JsonParser;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.keys.StoreRequests;
-import io.raftlite.client.older.OlderScans;
-import io.raftlite.client.older.TransactionJson;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ExportWriter;
+import io.raftlite.protocol.Page;
 import io.raftlite.protocol.Scan;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransactionResult;
@@ -23,22 +23,55 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Lets a test script the store's frames as JSON: a transaction at {@code /api/v1/txn}, and a scan or the read of a key at {@code /api/v1/kv}. */
-final class FakeStore {
+/**
+ * Lets a test script the results of the store's frames: those of transactions at {@code /api/v1/txn}, and those of scans and reads of a key at
+ * {@code /api/v1/kv}. A script writes them in the JSON of these routes, and the client gets them as frames.
+ */
+public final class FakeStore {
+    private static final String TRANSACTIONS = "/api/v1/txn";
+
     private FakeStore() {}
+
+    /** Returns the transactions that a node has received, in order; those that join the queue of a scripted lock are not among them. */
+    public static List<StoreTransaction> transactions(FakeNode node) {
+        return node.received(TRANSACTIONS).stream().map(FakeStore::transaction).toList();
+    }
+
+    /** Returns the transaction for which a script is called. */
+    public static StoreTransaction transaction(Received request) {
+        return StoreTransaction.decode(StandardCharsets.ISO_8859_1.encode(request.body()));
+    }
 
     static Response respond(CommandFrames.Command frame, Function<Received, Response> script) {
         return switch (frame.kind()) {
             case KEY -> read(StandardCharsets.UTF_8.decode(frame.bytes()).toString(), script);
             case SCAN -> scan(Scan.decode(frame.bytes()), script);
-            default -> execute(StoreTransaction.decode(frame.bytes()), script);
+            default -> execute(frame.bytes(), script);
         };
     }
 
     private static Response scan(Scan scan, Function<Received, Response> script) {
-        Response page =
-                script.apply(new Received("GET", OlderScans.request(scan).pathAndQuery(), ""));
-        return page.status() == 200 ? done(page, OlderScans.page(json(page)).encode()) : page;
+        String path =
+                StoreRequests.listing(scan.prefix(), scan.after(), scan.limit()).pathAndQuery();
+        Response response = script.apply(new Received("GET", path, ""));
+        if (response.status() != 200) {
+            return response;
+        }
+        JsonObject page = json(response);
+        List<Page.Item> items =
+                Json.objects(page, "items").stream().map(FakeStore::listed).toList();
+        return done(
+                response,
+                new Page(items, Json.optional(page, "next").isPresent(), Json.number(page, "count")).encode());
+    }
+
+    private static Page.Item listed(JsonObject json) {
+        ExportWriter.Item stored = new ExportWriter.Item(
+                Json.string(json, "key"),
+                Content.of(StoreRequests.item(json).bytes()),
+                Json.optionalNumber(json, "ttlMillis"),
+                Json.isTrue(json, "leased"));
+        return new Page.Item(stored, Json.number(json, "version"), Json.isTrue(json, "folder"));
     }
 
     private static Response read(String key, Function<Received, Response> script) {
@@ -53,18 +86,13 @@ final class FakeStore {
                 .orElse(FakeNode.problem(404, "not-found", "not-applied", false));
     }
 
-    private static Response execute(StoreTransaction transaction, Function<Received, Response> script) {
-        // The scripts know no TTLs, so a change is a set to them.
-        List<StoreTransaction.Step> steps = transaction.steps().stream()
-                .map(step -> step.action() == StoreTransaction.Action.CHANGE
-                        ? StoreTransaction.Step.set(step.key(), step.value().text())
-                        : step)
-                .toList();
-        byte[] body = TransactionJson.request(new StoreTransaction(transaction.conditions(), steps))
-                .content()
-                .orElseThrow()
-                .bytes();
-        Response response = script.apply(new Received("POST", "/api/v1/txn", new String(body, StandardCharsets.UTF_8)));
+    private static Response execute(ByteBuffer command, Function<Received, Response> script) {
+        Received request = new Received(
+                "POST",
+                TRANSACTIONS,
+                StandardCharsets.ISO_8859_1.decode(command.duplicate()).toString());
+        StoreTransaction transaction = transaction(request);
+        Response response = script.apply(request);
         if (response.status() == 412) {
             List<Item> failed = Json.objects(json(response), "failed").stream()
                     .map(FakeStore::item)

@@ -14,6 +14,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -230,10 +234,12 @@ class PlaceStatesTest {
     void a_move_is_one_step_that_needs_the_place() {
         held().moveTo(HOLDERS, "host 7").join();
 
-        assertThat(node.received(TXN).getFirst().body().replace('"', '\''))
-                .isEqualTo(
-                        "{'if':[{'key':'%s','version':41}],'then':[{'set':'%s','value':'host 7','lease':'%s'},{'delete':'%1$s'}]}"
-                                .formatted(key("jobs", 41), key(HOLDERS, 41), lease.id()));
+        assertThat(FakeStore.transactions(node).getFirst())
+                .isEqualTo(new StoreTransaction(
+                        List.of(Condition.ofVersion(key("jobs", 41), 41)),
+                        List.of(
+                                new Step(Action.SET, key(HOLDERS, 41), "host 7", Long.parseLong(lease.id(), 16), 0),
+                                Step.delete(key("jobs", 41)))));
     }
 
     @ParameterizedTest

@@ -5,13 +5,16 @@ import static io.raftlite.client.FakeNode.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.calls.ClientFutures;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -67,12 +70,18 @@ class TransactionTest {
                 .submit()
                 .join();
 
-        assertThat(node.received(PATH))
-                .extracting(Received::body)
-                .containsExactly(
-                        "{\"if\":[{\"key\":\"a\",\"value\":\"100\"},{\"key\":\"b\",\"absent\":true},"
-                                + "{\"key\":\"c\",\"version\":17}],\"then\":[{\"set\":\"a\",\"value\":\"90\"},"
-                                + "{\"set\":\"s\",\"value\":\"x y\",\"ttl\":\"10000ms\"},{\"delete\":\"d\"},{\"get\":\"c\"},{\"get\":\"e\"}]}");
+        assertThat(FakeStore.transactions(node))
+                .containsExactly(new StoreTransaction(
+                        List.of(
+                                Condition.ofValue("a", "100"),
+                                Condition.ofVersion("b", 0),
+                                Condition.ofVersion("c", 17)),
+                        List.of(
+                                Step.set("a", "90"),
+                                new Step(Action.SET, "s", "x y", 0, 10_000),
+                                Step.delete("d"),
+                                Step.get("c"),
+                                Step.get("e"))));
         assertThat(result.isDone()).isTrue();
         assertThat(result.index()).isEqualTo(41);
         assertThat(result.results())
@@ -191,8 +200,8 @@ class TransactionTest {
 
             assertThat(node.received("/api/v1/leases").get(0).body())
                     .isEqualTo("{\"lease\":\"" + lease.id() + "\",\"ttl\":\"30s\"}");
-            assertThat(node.received(PATH).get(0).body())
-                    .isEqualTo("{\"then\":[{\"append\":\"jobs/\",\"value\":\"x\",\"lease\":\"" + lease.id() + "\"}]}");
+            assertThat(FakeStore.transactions(node).getFirst().steps())
+                    .containsExactly(new Step(Action.APPEND, "jobs/", "x", Long.parseLong(lease.id(), 16), 0));
         }
     }
 

@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.No;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -75,11 +79,15 @@ class TypedCallsTest {
         assertThat(client.setIfAbsent("x", "new text").join()).isTrue();
 
         assertThat(node.received("/"))
-                .extracting(request -> request.body().replace('"', '\''))
+                .extracting(FakeStore::transaction)
                 .containsExactly(
-                        "{'if':[{'key':'x','value':'old text'}],'then':[{'set':'x','value':''}]}",
-                        "{'if':[{'key':'x','value':''}],'then':[{'set':'x','value':'new'}]}",
-                        "{'if':[{'key':'x','absent':true}],'then':[{'set':'x','value':'new text'}]}");
+                        new StoreTransaction(
+                                List.of(Condition.ofValue("x", "old text")),
+                                List.of(new Step(Action.CHANGE, "x", "", 0, 0))),
+                        new StoreTransaction(
+                                List.of(Condition.ofValue("x", "")),
+                                List.of(new Step(Action.CHANGE, "x", "new", 0, 0))),
+                        new StoreTransaction(List.of(Condition.ofVersion("x", 0)), List.of(Step.set("x", "new text"))));
         assertThat(node.keys()).hasSize(3).doesNotHaveDuplicates();
     }
 

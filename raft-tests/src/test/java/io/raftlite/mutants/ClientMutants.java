@@ -134,9 +134,9 @@ final class ClientMutants {
                 fault(
                                 "each attempt to take a place has a new idempotency key",
                                 "client/calls/PersistentSender.java",
-                                "leader.sendEvenIfClosed(sent)",
-                                "leader.sendEvenIfClosed(sent.isKeyed() ? ClientRequest.transaction("
-                                        + "io.raftlite.protocol.StoreTransaction.decode(sent.frame().bytes())).keyed() : sent)",
+                                "leader.sendEvenIfClosed(request)",
+                                "leader.sendEvenIfClosed(request.isKeyed() ? ClientRequest.transaction("
+                                        + "io.raftlite.protocol.StoreTransaction.decode(request.frame().bytes())).keyed() : request)",
                                 QUEUES)
                         .in("183,keep|lock|rival"),
                 fault(

@@ -42,9 +42,6 @@ public record NodeResponse(
     /** Enough for 10,000 groups with nine members. */
     private static final int MAX_VALUES_OF_GROUPS = 1_000_000;
 
-    /** The field with the conditions of a transaction that do not hold. */
-    public static final String FAILED = "failed";
-
     // These statuses mean that the request was rejected before it was processed. A proxy may send any other status
     // after it forwarded the request: 408 and 499 mean that the response took too long, and 302, 303 and 2xx may follow
     // a request that was done.
@@ -158,11 +155,9 @@ public record NodeResponse(
         return Optional.of(new Done(value, index, Json.number(json, "term"), Json.isTrue(json, "replayed")));
     }
 
-    /** Returns whether it is a success with a field that only nodes send, or the conditions of a transaction failed. */
+    /** Returns whether it is a success with a field that only nodes send. */
     public boolean isFromNode() {
-        return isSuccess()
-                ? done.isPresent() || !Collections.disjoint(NODE_FIELDS, json.keySet())
-                : status == HttpURLConnection.HTTP_PRECON_FAILED && json.has(FAILED);
+        return isSuccess() && (done.isPresent() || !Collections.disjoint(NODE_FIELDS, json.keySet()));
     }
 
     /** Reads this as the response to a request for the node's status. */

@@ -29,13 +29,6 @@ public record RequestContent(String type, byte[] bytes, String method, boolean i
                 CommandFrames.CONTENT_TYPE, CommandFrames.command(Objects.requireNonNull(command, "bytes")));
     }
 
-    /** Copies the remaining bytes, and does not change the buffer's position. */
-    static RequestContent copyOf(ByteBuffer bytes) {
-        byte[] copy = new byte[bytes.remaining()];
-        bytes.duplicate().get(copy);
-        return new RequestContent(BYTES, copy);
-    }
-
     static RequestContent ofFrame(byte[] frame, boolean isReadingWrite) {
         return new RequestContent(CommandFrames.CONTENT_TYPE, frame, "POST", isReadingWrite);
     }

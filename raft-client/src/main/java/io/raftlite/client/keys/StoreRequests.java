@@ -71,11 +71,10 @@ public final class StoreRequests {
     }
 
     /** Creates a request for the route that lists keys as JSON. */
-    public static ClientRequest listing(String prefix, String after, int limit, String parameters) {
+    public static ClientRequest listing(String prefix, String after, int limit) {
         return ClientRequest.get(
                 ApiRoute.KEYS,
-                "?prefix=" + encode(prefix) + "&after=" + encode(after) + "&limit=" + limit + "&binary=true"
-                        + parameters);
+                "?prefix=" + encode(prefix) + "&after=" + encode(after) + "&limit=" + limit + "&binary=true");
     }
 
     /** Returns the command that removes keys together. Its result is a number for a text command, and else that of a transaction. */

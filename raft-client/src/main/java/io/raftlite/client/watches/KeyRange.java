@@ -51,7 +51,7 @@ public record KeyRange(boolean isPrefix, String text) {
 
     /** Returns the request for the keys in this range after another key; a single key is the first of its prefix. */
     ClientRequest read(String after) {
-        return StoreRequests.listing(text, after, isPrefix ? 1_000 : 1, "");
+        return StoreRequests.listing(text, after, isPrefix ? 1_000 : 1);
     }
 
     boolean contains(String key) {

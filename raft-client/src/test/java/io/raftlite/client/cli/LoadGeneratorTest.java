@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.Scan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,9 +129,11 @@ class LoadGeneratorTest {
             assertThat(Thread.interrupted()).isTrue();
         }
         assertThat(node.received("/submit")).hasSize(5).last().asString().contains("DEL bench-1");
-        assertThat(node.received("/api/v1/kv"))
+        assertThat(node.frames())
+                .filteredOn(frame -> frame.kind() == CommandFrames.Kind.SCAN)
                 .as("a page with values might hold only one key")
-                .allSatisfy(scan -> assertThat(scan.pathAndQuery()).contains("keys=true"));
+                .isNotEmpty()
+                .allMatch(frame -> Scan.decode(frame.bytes()).has(Scan.Option.KEYS));
         assertThat(notes).isEmpty();
     }
 

@@ -3,6 +3,11 @@ package io.raftlite.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
+import io.raftlite.client.FakeStore;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Action;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,11 +60,18 @@ class TransactionTextTest {
             """, StandardCharsets.UTF_8);
 
         assertThat(exitCode).as(cli.err()).isZero();
-        assertThat(node.received(ROUTE).get(0).body())
-                .isEqualTo(
-                        ("{'if':[{'key':'ann','value':'100'},{'key':'bob','absent':true},{'key':'rate','version':3}],'then':[{'set':'ann','value':'90'},{'set':'r','value':'"
-                                        + "  with blanks  ','ttl':'300000ms'},{'delete':'cart'},{'get':'rate'},{'get':'none'}]}")
-                                .replace('\'', '"'));
+        assertThat(FakeStore.transactions(node))
+                .containsExactly(new StoreTransaction(
+                        List.of(
+                                Condition.ofValue("ann", "100"),
+                                Condition.ofVersion("bob", 0),
+                                Condition.ofVersion("rate", 3)),
+                        List.of(
+                                Step.set("ann", "90"),
+                                new Step(Action.SET, "r", "  with blanks  ", 0, 300_000),
+                                Step.delete("cart"),
+                                Step.get("rate"),
+                                Step.get("none"))));
         assertThat(cli.out()).isEqualTo("rate=7\nnone\n");
     }
 
@@ -69,7 +81,7 @@ class TransactionTextTest {
 
         assertThat(transact("\uFEFFset ä = ö\r\n", StandardCharsets.UTF_16LE)).isZero();
 
-        assertThat(node.received(ROUTE).get(0).body()).contains("\"set\":\"ä\",\"value\":\"ö\"");
+        assertThat(FakeStore.transactions(node).getFirst().steps()).containsExactly(Step.set("ä", "ö"));
         assertThat(cli.out()).isEqualTo("OK\n");
     }
 
@@ -82,7 +94,8 @@ class TransactionTextTest {
                 .as(cli.err())
                 .isZero();
 
-        assertThat(node.received(ROUTE).get(0).body()).isEqualTo("{\"then\":[{\"set\":\"a\",\"value\":\"b\u00a0c\"}]}");
+        assertThat(FakeStore.transactions(node))
+                .containsExactly(new StoreTransaction(List.of(), List.of(Step.set("a", "b\u00a0c"))));
     }
 
     @Test

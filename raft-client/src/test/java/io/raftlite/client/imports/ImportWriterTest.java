@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.FakeStore;
 import io.raftlite.client.KeyImport;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreTransaction;
+import io.raftlite.protocol.StoreTransaction.Condition;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +37,7 @@ class ImportWriterTest {
 
     private volatile ContendedStore store = new ContendedStore(0);
     private final FakeNode node = new FakeNode()
-            .serving("/api/v1/txn", request -> store.transact(request))
+            .serving("/api/v1/txn", request -> store.transact(FakeStore.transaction(request)))
             .serving("/api/v1/kv", request -> store.read(request));
     private final RaftClient client = FakeNode.connect(node.url());
 
@@ -111,12 +114,10 @@ class ImportWriterTest {
             check.run();
         }
 
-        synchronized Response transact(Received request) {
+        synchronized Response transact(StoreTransaction transaction) {
             writeAsOtherClient();
-            JsonObject body = JsonParser.parseString(request.body()).getAsJsonObject();
-            List<String> absent = Json.objects(body, "if").stream()
-                    .map(condition -> Json.string(condition, "key"))
-                    .toList();
+            List<String> absent =
+                    transaction.conditions().stream().map(Condition::key).toList();
             if (absent.stream().anyMatch(values::containsKey)) {
                 // A node leaves large values out.
                 String failed = items(absent, random.nextInt(3) > 0);
@@ -125,11 +126,12 @@ class ImportWriterTest {
                         "{\"success\":false,\"code\":\"compare-failed\",\"detail\":\"no\",\"outcome\":\"not-applied\","
                                 + "\"retryable\":false,\"failed\":" + failed + "}");
             }
-            for (JsonObject step : Json.objects(body, "then")) {
-                String key = Json.string(step, "set");
-                String value = Json.string(step, "value");
+            for (Step step : transaction.steps()) {
+                String key = step.key();
+                String value = step.value().text();
                 values.put(key, value);
-                imported.computeIfAbsent(key, first -> new ArrayList<>()).add(value + (step.has("ttl") ? EXPIRES : ""));
+                imported.computeIfAbsent(key, first -> new ArrayList<>())
+                        .add(value + (step.ttlMillis() > 0 ? EXPIRES : ""));
                 if (absent.contains(key)) {
                     created++;
                 } else {

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
-import io.raftlite.client.RaftClientException.Refused;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +36,7 @@ class CompareAndSetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"409, conflict", "413, too-large", "400, malformed", "400, invalid-command"})
+    @CsvSource({"409, conflict", "413, too-large"})
     void a_comparison_that_the_store_cannot_execute_goes_to_its_route_with_a_key(int status, String code) {
         node.on(TXN, problem(status, code, "not-applied", false))
                 .on(ROUTE, ok("OK", 7, 2), problem(412, "compare-failed", "applied", false));
@@ -51,7 +51,7 @@ class CompareAndSetTest {
 
     /** The route might find the value that the first attempt has set, and report that the comparison has failed. */
     @ParameterizedTest
-    @CsvSource({"409, conflict", "413, too-large", "400, malformed", "400, invalid-command"})
+    @CsvSource({"409, conflict", "413, too-large"})
     void a_comparison_whose_outcome_is_unknown_does_not_go_to_its_route(int status, String code) {
         node.on(TXN, broken(), problem(status, code, "not-applied", false));
 
@@ -59,11 +59,27 @@ class CompareAndSetTest {
         assertThat(node.received(ROUTE)).isEmpty();
     }
 
-    @Test
-    void a_comparison_that_is_refused_for_another_reason_does_not_go_to_its_route() {
-        node.on(TXN, problem(403, "forbidden", "not-applied", false));
+    @ParameterizedTest
+    @CsvSource({"403, forbidden", "400, malformed", "400, invalid-command"})
+    void a_comparison_that_is_refused_for_another_reason_does_not_go_to_its_route(int status, String code) {
+        node.on(TXN, problem(status, code, "not-applied", false));
 
-        assertThat(compare()).failsWithin(WAIT).withThrowableThat().withCauseInstanceOf(Refused.class);
+        assertThat(compare())
+                .failsWithin(WAIT)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        RaftClientException.class,
+                        refusal -> assertThat(refusal.code()).isEqualTo(code));
         assertThat(node.received(ROUTE)).isEmpty();
+    }
+
+    @Test
+    void a_value_that_fills_a_command_is_set_if_absent_by_the_route_that_adds_the_condition() {
+        node.on(TXN, problem(413, "too-large", "not-applied", false));
+
+        assertThat(client.setIfAbsent("a", "1")).succeedsWithin(WAIT).isEqualTo(true);
+
+        assertThat(node.received(ROUTE).getFirst().body()).isEqualTo("{\"key\":\"a\",\"value\":\"1\"}");
     }
 }

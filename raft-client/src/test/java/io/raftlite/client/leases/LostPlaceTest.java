@@ -34,7 +34,7 @@ class LostPlaceTest {
     private static final Duration DAY = Duration.ofDays(1);
     private static final String JOBS = PATH + "/jobs";
     private static final Response RESTORED = problem(409, "restored", "not-applied", false);
-    private static final Response REFUSED = problem(400, "malformed", "not-applied", false);
+    private static final Response REFUSED = problem(403, "forbidden", "not-applied", false);
 
     private final ManualResponses searches = new ManualResponses();
     private final ManualResponses polls = new ManualResponses();

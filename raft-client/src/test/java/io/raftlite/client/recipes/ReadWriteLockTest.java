@@ -14,8 +14,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.FakeStore;
 import io.raftlite.client.Handles;
 import io.raftlite.client.RaftClient;
+import io.raftlite.protocol.StoreTransaction.Action;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -95,7 +97,8 @@ class ReadWriteLockTest {
                             "GET catalogue/45");
             assertThat(node.received(QUEUE + "?").getFirst().body()).endsWith(" (shared)");
             assertThat(node.received(WATCH)).as("watches of the holders").isEmpty();
-            assertThat(node.received(TXN).getFirst().body()).contains("\"set\":\"" + key(HOLDERS, 45));
+            assertThat(FakeStore.transactions(node).getFirst().steps())
+                    .anyMatch(step -> step.action() == Action.SET && step.key().equals(key(HOLDERS, 45)));
         }
 
         assertThat(removedKeys(node)).containsExactly(key(HOLDERS, 41), key("catalogue", 45), key(HOLDERS, 45));

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.FakeNode;
 import io.raftlite.client.FakeNode.Response;
+import io.raftlite.client.FakeStore;
 import io.raftlite.client.Handles;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
+import io.raftlite.protocol.StoreTransaction.Step;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,9 @@ class RegistrationTest {
 
         renewUntilReceived(WRITE, 2);
 
-        assertThat(node.received(WRITE).get(1).body()).contains("services/here");
+        assertThat(FakeStore.transactions(node).get(1).steps())
+                .extracting(Step::key)
+                .contains("services/here");
     }
 
     /** A second copy of the service may have written it. */
