@@ -479,10 +479,8 @@ public final class ClusterAdmin {
                         ? new GroupRequests(cluster).node(id)
                         : MemberLists.find(status.nodes(), id, NodeStatus::id, NodeStatus::name)
                                 .map(NodeStatus::url))
-                .orElseThrow(() -> new Refused(
-                        "no node '" + id + "' responds, or its release is older than 1.2",
-                        ClientCodes.NO_SUCH_NODE,
-                        Advice.SEE_STATUS));
+                .orElseThrow(() ->
+                        new Refused("no node '" + id + "' responds", ClientCodes.NO_SUCH_NODE, Advice.SEE_STATUS));
     }
 
     /** Makes the leader, if known, or else any node save a snapshot and shorten its log, within ten minutes. */

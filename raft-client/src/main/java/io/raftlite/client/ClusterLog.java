@@ -50,7 +50,7 @@ public final class ClusterLog {
         List<Line> lines = new ArrayList<>();
         for (Source node : sources()) {
             long last = lastLines.getOrDefault(node.id(), 0L);
-            cluster.callIfSupported(node.url(), ClientRequest.get(ApiRoute.LOG, "?after=" + last))
+            cluster.callIfReachable(node.url(), ClientRequest.get(ApiRoute.LOG, "?after=" + last))
                     .ifPresent(log -> {
                         for (JsonElement line : Json.array(log, "lines")) {
                             lines.add(new Line(node.name(), line.getAsString()));

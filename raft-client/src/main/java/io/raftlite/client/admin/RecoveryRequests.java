@@ -118,9 +118,9 @@ public record RecoveryRequests(AdminRequests cluster) {
         } catch (Refused refusal) {
             if (refusal.code().equals(ErrorCodes.NO_SUCH_PATH) || refusal.code().equals(ErrorCodes.GROUP_REQUIRED)) {
                 throw new Refused(
-                        "this node cannot plan a recovery: its release is older than 1.3, or the address is that of a group",
+                        "this address cannot plan a recovery: it may be that of a group",
                         ErrorCodes.NO_SUCH_PATH,
-                        "upgrade the survivors, or stop them and run raft-node recover at each");
+                        "name the addresses of the nodes, or stop the survivors and run raft-node recover at each");
             }
             throw refusal;
         }

@@ -101,7 +101,7 @@ final class GroupsCommand extends Subcommand {
     private static Row row(RaftClient nodes, Groups.Group group) {
         try (RaftClient client = nodes.group(group.name())) {
             ClusterStatus status = client.admin().status();
-            List<Groups.Node> members = members(group, status);
+            List<Groups.Node> members = group.nodes();
             return new Row(
                     group.name(),
                     status.leader().map(NodeStatus::name).orElse(null),
@@ -126,18 +126,6 @@ final class GroupsCommand extends Subcommand {
                                     .findAny())
                             .orElse(null));
         }
-    }
-
-    /** Returns a group's members. A 1.1 node omits them from its list of groups, so they come from the status then. */
-    private static List<Groups.Node> members(Groups.Group group, ClusterStatus status) {
-        List<Groups.Node> known = status.nodes().stream()
-                .filter(node -> !node.id().isEmpty() && !node.role().equals("removed"))
-                .map(node -> new Groups.Node(
-                        node.id(),
-                        node.name().replaceFirst("(/groups)?/" + group.name() + "$", ""),
-                        Endpoint.withoutGroup(node.url())))
-                .toList();
-        return group.kind().isEmpty() && !known.isEmpty() ? known : group.nodes();
     }
 
     private static boolean isStandby(Groups.Group group, Groups.Node node) {

@@ -64,7 +64,7 @@ final class SecuringSteps {
 
     private void addTransition() {
         add(
-                "Securing one node at once would cut it off from the others. So start it as before, with a variable that release 1.10 ignores:",
+                "Securing one node at once would cut it off from the others. So start it as before, with this variable:",
                 INSECURE + start);
         addFiles();
         String each = "Restart the nodes one by one, each when /readyz?all of the last one has returned 200, ";
