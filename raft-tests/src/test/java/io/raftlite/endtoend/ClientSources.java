@@ -18,17 +18,7 @@ enum ClientSources {
     static final String DOCUMENT = "raft-node/src/main/resources/io/raftlite/node/api/openapi.json";
 
     void copySample(String name, Path directory) throws IOException, InterruptedException {
-        String sample = read(SAMPLES + name, this != CURRENT);
-        Files.writeString(directory.resolve(name), this == CURRENT ? sample : withKeysForLocks(sample));
-    }
-
-    /** Takes the step of {@code upgrading.md} for a program of release 1.10: an acquisition of a lock needs an idempotency key. */
-    private static String withKeysForLocks(String sample) {
-        return sample.replace("query: { lease } }", "query: { lease }, header: { \"Idempotency-Key\": lease } }")
-                .replace("lease=lease, body", "lease=lease, idempotency_key=lease, body")
-                .replace(
-                        "{\"lease\": \"$openLease.lease\"}",
-                        "{\"lease\": \"$openLease.lease\", \"idempotencyKey\": \"1\"}");
+        Files.writeString(directory.resolve(name), read(SAMPLES + name, this != CURRENT));
     }
 
     void copyDocument(Path directory) throws IOException, InterruptedException {
