@@ -84,7 +84,8 @@ public final class RecoveryGuard {
             Consumer<RecoveryNotice> ask) {
         this.status = first;
         this.known = stored.filter(this::isOfThisLog);
-        // After a rollback, release 1.7 may have reinstated this member. If not, the survivor gives its proof again.
+        // A directory that release 1.7 has reinstated after a rollback still has the proof. If that proof holds,
+        // the survivor gives it again.
         this.binding = storedProof.binds() && !isLeftBehind() ? storedProof.onlyOutranked() : storedProof;
         this.timeoutNanos = electionTimeout.toNanos();
         this.clock = clock;

@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Builds the handshake headers of this node's messages: its identity, the run id of its process, its address, the id of its
- * log, its newest configuration, and the kinds of frames that it reads.
+ * log, and its newest configuration.
  */
 public final class LocalHandshake {
     private final String cluster;
