@@ -138,7 +138,7 @@ final class ClientMutants {
                                 "leader.sendEvenIfClosed(request.isKeyed() ? ClientRequest.transaction("
                                         + "io.raftlite.protocol.StoreTransaction.decode(request.frame().bytes())).keyed() : request)",
                                 QUEUES)
-                        .in("183,keep|lock|rival"),
+                        .in("25+flood"),
                 fault(
                         "a place whose result is lost stays in its queue",
                         "client/leases/PlaceRequests.java",
