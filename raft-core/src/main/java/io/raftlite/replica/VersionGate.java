@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class VersionGate {
     /**
      * Later commands wait behind one that needs a rise. So a refusal is repeated without asking for this many times as long as the members
-     * took, and a member that hangs costs the others little.
+     * took, and for as long as a member has sent nothing since that poll. A member that hangs then delays the commands only once.
      */
     private static final int REFUSAL_FACTOR = 10;
 
@@ -47,7 +47,7 @@ final class VersionGate {
 
     private record Poll(long number, List<Member> others, long sinceNanos) {}
 
-    private record Refusal(int version, RaftException cause, long untilNanos) {}
+    private record Refusal(int version, RaftException cause, long askedNanos, long untilNanos) {}
 
     private final RaftConfig config;
     private final Raft raft;
@@ -181,8 +181,12 @@ final class VersionGate {
     }
 
     private Optional<Refusal> recentRefusal(int needed) {
+        long now = clock.nanoTime();
         return Optional.ofNullable(refusal)
-                .filter(last -> last.version <= needed && clock.nanoTime() < last.untilNanos);
+                .filter(last -> last.version <= needed)
+                .filter(last -> now < last.untilNanos
+                        || raft.status().peers().stream()
+                                .anyMatch(peer -> peer.silenceNanos() > now - last.askedNanos));
     }
 
     private RaftException unknown(int version) {
@@ -335,7 +339,7 @@ final class VersionGate {
         Optional<RaftException> ofWaiting = objection(known, ofCommand);
         long pauseNanos = refusalNanos(now - ended.sinceNanos);
         refusal = ofWaiting
-                .map(cause -> new Refusal(ofCommand, cause, now + pauseNanos))
+                .map(cause -> new Refusal(ofCommand, cause, ended.sinceNanos, now + pauseNanos))
                 .orElse(refusal);
         int wanted = ofWaiting.isEmpty() ? ofCommand : 0;
         for (Request request : List.copyOf(requests)) {

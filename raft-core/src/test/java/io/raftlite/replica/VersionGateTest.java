@@ -227,6 +227,27 @@ class VersionGateTest {
     }
 
     @Test
+    void a_command_asks_the_members_again_only_once_the_one_that_hung_has_sent_a_message() {
+        TestReplica member = upgraded(true);
+        submit(member, "new");
+        member.advance(Duration.ofSeconds(3));
+        polls.clear();
+        member.advance(Duration.ofMinutes(1));
+
+        CompletableFuture<Applied> refused = member.submit("new");
+        submit(member, "old");
+
+        assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("B does not respond");
+        assertThat(member.commands()).containsExactly("old@1", "old@1");
+
+        member.respondToHeartbeats();
+        submit(member, "new");
+        respond(member, UPGRADED);
+
+        assertThat(member.commands()).endsWith("to 2", "new@2");
+    }
+
+    @Test
     void neither_a_command_nor_a_timer_above_the_latest_version_enters_the_log() {
         TestReplica member = start(new Versioned(1, 1), true);
 
