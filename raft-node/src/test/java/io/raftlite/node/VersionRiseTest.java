@@ -20,6 +20,8 @@ import io.raftlite.typed.Codec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -203,6 +205,19 @@ class VersionRiseTest {
 
         await().atMost(LIMIT).until(() -> leader.status().configuration().contains(NodeId.of("B")));
         assertThat(commonVersionAt("A")).isEqualTo(2);
+    }
+
+    @Test
+    void the_common_version_waits_for_no_member_once_the_latest_one_is_in_force() throws Exception {
+        RaftNode leader = ready("A", SECOND);
+        done(leader.raiseVersion(2));
+        try (ServerSocket hung = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+            done(leader.change(ConfigurationChange.of(
+                    new ConfigurationChange.Add(NodeId.of("B"), "http://127.0.0.1:" + hung.getLocalPort(), false))));
+            await().atMost(LIMIT).until(() -> leader.status().configuration().contains(NodeId.of("B")));
+
+            assertThat(leader.served().fetchCommonVersion()).isCompletedWithValue(2L);
+        }
     }
 
     @Test
