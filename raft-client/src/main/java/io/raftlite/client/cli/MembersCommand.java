@@ -266,7 +266,7 @@ final class MembersCommand extends Subcommand {
             name = "upgrade",
             mixinStandardHelpOptions = true,
             description =
-                    "Enables the commands of a new release, once every member runs it. On nodes with several groups, it does so in each of them. This ends the way back to older releases. Asks first.",
+                    "Enables the commands of a new release, once every member runs it. On nodes with several groups, it does so in each of them. This ends the way back to releases that do not know the version. Asks first.",
             footer = "raft-client members upgrade")
     int upgrade(
             @Option(names = "--to", paramLabel = "N", description = "the version [the highest that any member knows]")
@@ -278,7 +278,7 @@ final class MembersCommand extends Subcommand {
         }
         confirm("Raise " + (root().group().isEmpty() ? "the whole cluster" : "the group " + root().group()) + " to "
                 + (to == null ? "the latest version" : "version " + to)
-                + "? This ends the way back to older releases.");
+                + "? This ends the way back to releases that do not know it.");
         OptionalInt wanted = to == null ? OptionalInt.empty() : OptionalInt.of(to);
         return AllGroups.run(context(), _ -> true, AllGroups.CONCURRENCY, (group, one) -> raise(one, wanted, group));
     }

@@ -95,7 +95,7 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
         }
         List<Finding> findings = new ArrayList<>();
         String inForce = "version " + inForce() + " is in force";
-        Advice raise = Advice.of("raise it, which ends the way back to older releases: ", upgrade);
+        Advice raise = Advice.of("raise it, which ends the way back to releases that do not know it: ", upgrade);
         long ofTimer = declared().mapToLong(VersionInfo::neededByTimer).max().orElse(0);
         if (ofTimer > inForce()) {
             findings.add(Findings.of(
