@@ -3,11 +3,13 @@ package io.raftlite.node.store;
 import static io.raftlite.node.store.ApiResponses.good;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.node.calls.Calls;
 import io.raftlite.protocol.StoreTransaction;
 import io.raftlite.protocol.StoreTransaction.Condition;
 import io.raftlite.protocol.StoreTransaction.Step;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -309,6 +312,53 @@ class ReusedKeysTest {
         assertThat(new Request("PUT", "kv/n", "v").sendTo(atFour, "earlier")).contains(REUSED);
         assertThat(putIfVersion(current).sendTo(atFour, "earlier"))
                 .contains("\"index\":" + index + ",", "\"replayed\":true");
+    }
+
+    @Test
+    void a_retry_gets_its_result_at_a_node_that_takes_its_tag_for_that_of_another_cluster() throws Exception {
+        long current = write(atFour);
+        String first = putIfVersion(current).sendTo(atFour, "disks");
+
+        String retry =
+                new Request("PUT", "kv/n", "v", "If-Match: \"" + current + "-00000000\"").sendTo(atFour, "disks");
+
+        assertThat(withoutMark(retry)).contains("\"success\":true").isEqualTo(first);
+    }
+
+    @Test
+    void a_write_that_was_refused_before_a_restore_is_applied_after_it() throws Exception {
+        try (OneNode node = OneNode.atVersion3()) {
+            Request needsRise = new Request("PUT", "kv/m%20n", "v");
+            byte[] backup = node.backup();
+            node.addAbsentLearner("Z");
+            assertThat(needsRise.sendTo(node, "once")).contains("Z does not respond");
+            node.removeMember("Z");
+            rise(node);
+
+            assertThat(node.restore("?force=true", backup).statusCode()).isEqualTo(200);
+
+            assertThat(needsRise.sendTo(node, "once")).contains("\"success\":true");
+        }
+    }
+
+    @Test
+    void the_request_of_one_client_does_not_count_for_another_with_the_same_key() throws Exception {
+        long older = write(atFour);
+        long current = write(atFour);
+        setAs("alice", older).join();
+        setAs("bob", current).join();
+
+        assertThatThrownBy(setAs("bob", older)::join).hasMessageContaining(REUSED);
+        assertThat(setAs("alice", older).join().replayed()).isTrue();
+    }
+
+    private static CompletableFuture<Applied> setAs(String client, long version) {
+        Calls calls = atFour.node().served().calls();
+        Origin.Keyed key = new Origin.Keyed("shared");
+        ByteBuffer command =
+                new StoreTransaction(List.of(Condition.ofVersion("n", version)), List.of(Step.set("n", "v"))).encoded();
+        return new ReusedKeyDetector(calls, atFour.machine(), client, key)
+                .run(command, () -> calls.execute(client, command, key));
     }
 
     @Test
