@@ -32,7 +32,7 @@ import okio.ByteString;
  *   another request      12    8      9   any &lt; write &lt; own: refused
  * </pre>
  *
- * <p>A node of release 2.0 sends no no-ops. Then both follow the write, and prove nothing, so a retry is never refused.
+ * <p>A node of release 2.0 sends no no-ops. Then both follow the write, and prove nothing, so its retry is not refused.
  *
  * @param client owns the idempotency key
  */
