@@ -22,17 +22,11 @@ import okio.ByteString;
  * Refuses the write of one key if its idempotency key was used with other conditions. Below version 5, the store takes that for a retry,
  * and what it compares cannot change within a version.
  *
- * <p>So two no-ops precede such a write. The idempotency key of the first follows from the whole request, and that of the second only from
- * the request's key. A repeated no-op returns its first index, which shows whose write the store has applied:
+ * <p>So a no-op precedes such a write. Its idempotency key follows from the request's key, and its bytes from the whole request. Every
+ * version compares these bytes, so the store itself refuses the no-op of another request. The no-op renews a negative lease, which has no
+ * effect.
  *
- * <pre>
- *                       own  any  write
- *   the first request     7    8      9
- *   its retry             7    8      9
- *   another request      12    8      9   any &lt; write &lt; own: refused
- * </pre>
- *
- * <p>A node of release 2.0 sends no no-ops. Then both follow the write, and prove nothing, so its retry is not refused.
+ * <p>A node of release 2.0 sends no no-op. The key then belongs to the first request that reaches a later release.
  *
  * @param client owns the idempotency key
  */
@@ -40,50 +34,35 @@ record ReusedKeyDetector(Calls calls, StoreMachine store, String client, Origin.
     static final String REFUSAL =
             "this idempotency key was used for another command before; nothing was done. Use a new one";
 
-    /** The indexes of the two no-ops. */
-    private record Marks(long own, long any) {
-        static final Marks NONE = new Marks(0, 0);
-
-        boolean showOtherRequestAt(long index) {
-            return any < index && index < own;
-        }
-    }
-
     /** @param command stands for the request, and is the same in each of its attempts */
     CompletableFuture<Applied> run(ByteBuffer command, Supplier<CompletableFuture<Applied>> write) {
         Optional<ByteBuffer> whole = EquivalentCommands.ofSingleWrite(command);
         if (whole.isPresent() && store.version5Index() == StoreMachine.NOT_RISEN) {
-            return mark(whole.get()).thenCompose(marks -> write.get().thenApply(first -> check(command, first, marks)));
+            return claim(whole.get()).thenCompose(_ -> write.get()).thenApply(first -> check(command, first));
         }
-        return write.get().thenCompose(first -> {
+        return write.get().thenApply(first -> check(command, first)).thenCompose(first -> {
             boolean mayPrecedeRise = whole.isPresent() && first.replayed() && first.index() <= store.version5Index();
-            return (mayPrecedeRise ? mark(whole.get()) : completedFuture(Marks.NONE))
-                    .thenApply(marks -> check(command, first, marks));
+            return mayPrecedeRise ? claim(whole.get()).thenApply(_ -> first) : completedFuture(first);
         });
     }
 
-    /** A text command has no conditions, and needs no no-ops: its result differs from that of a transaction. */
-    private static Applied check(ByteBuffer command, Applied first, Marks marks) {
+    /** A text command has no conditions, and needs no no-op: its result differs from that of a transaction. */
+    private static Applied check(ByteBuffer command, Applied first) {
         if (first.replayed()
-                && (CommandKind.isTransaction(command) != StoreTransactionResult.isTransactionResult(first.result())
-                        || marks.showOtherRequestAt(first.index()))) {
+                && CommandKind.isTransaction(command) != StoreTransactionResult.isTransactionResult(first.result())) {
             throw new Rejected(REFUSAL);
         }
         return first;
     }
 
-    /** The no-ops go one after the other, so that the second is never in the log without the first. */
-    private CompletableFuture<Marks> mark(ByteBuffer whole) {
-        return noOp("own-"
-                        + ByteString.of(whole).sha256().substring(0, Long.BYTES).hex())
-                .thenCompose(own -> noOp("any").thenApply(any -> new Marks(own.index(), any.index())))
+    private CompletableFuture<?> claim(ByteBuffer whole) {
+        long lease = ByteString.of(whole).sha256().asByteBuffer().getLong() | Long.MIN_VALUE;
+        return calls.execute(client, LeaseCommand.renew(List.of(lease)), StoreWrites.next("claim", key))
+                .thenAccept(_ -> {})
                 // A restore refuses the keys from before it. The write gets its own refusal, if it was applied.
-                .exceptionallyCompose(failure -> Calls.reason(failure) instanceof Rejected
-                        ? completedFuture(Marks.NONE)
-                        : failedFuture(failure));
-    }
-
-    private CompletableFuture<Applied> noOp(String purpose) {
-        return calls.execute(client, LeaseCommand.renew(List.of()), StoreWrites.next(purpose, key));
+                .exceptionallyCompose(failure ->
+                        Calls.reason(failure) instanceof Rejected refusal && refusal.reason() != Rejected.Reason.INVALID
+                                ? completedFuture(null)
+                                : failedFuture(failure));
     }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -296,7 +297,7 @@ class ReusedKeysTest {
 
     /** A node of release 2.0 submits the transaction alone. */
     @Test
-    void a_write_through_an_earlier_node_keeps_its_result_whatever_else_has_had_its_key() throws Exception {
+    void a_write_through_an_earlier_node_keeps_its_result_for_its_retry() throws Exception {
         long older = write(atFour);
         long current = write(atFour);
         StoreTransaction transaction =
@@ -306,8 +307,9 @@ class ReusedKeysTest {
                 .join()
                 .index();
 
-        var _ = putIfVersion(older).sendTo(atFour, "earlier");
+        var _ = putIfVersion(current).sendTo(atFour, "earlier");
 
+        assertThat(putIfVersion(older).sendTo(atFour, "earlier")).contains(REUSED);
         assertThat(putIfVersion(index).sendTo(atFour, "earlier")).contains(REUSED);
         assertThat(new Request("PUT", "kv/n", "v").sendTo(atFour, "earlier")).contains(REUSED);
         assertThat(putIfVersion(current).sendTo(atFour, "earlier"))
@@ -350,6 +352,18 @@ class ReusedKeysTest {
 
         assertThatThrownBy(setAs("bob", older)::join).hasMessageContaining(REUSED);
         assertThat(setAs("alice", older).join().replayed()).isTrue();
+    }
+
+    @Test
+    void one_of_two_concurrent_requests_with_the_same_key_is_refused() throws Exception {
+        long older = write(atFour);
+        long current = write(atFour);
+
+        List<CompletableFuture<Boolean>> accepted = Stream.of(setAs("carol", current), setAs("carol", older))
+                .map(result -> result.handle((_, failure) -> failure == null))
+                .toList();
+
+        assertThat(accepted).map(CompletableFuture::join).containsExactlyInAnyOrder(true, false);
     }
 
     private static CompletableFuture<Applied> setAs(String client, long version) {
