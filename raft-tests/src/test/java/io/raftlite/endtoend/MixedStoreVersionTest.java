@@ -266,12 +266,12 @@ class MixedStoreVersionTest {
             String latest = tagOf(send(request(first, "held", "/api/v1/kv/k").PUT(BodyPublishers.ofString("2"))));
             String key = "first-at-" + first;
             String written = tagOf(put(first, key, latest));
-
-            int status = put(current, key, older).statusCode();
-
-            if (first.equals(current)) {
-                assertThat(status).isEqualTo(400);
+            if (first.equals(ofEarlier)) {
+                // The earlier release records no conditions, so this release learns them from the retry.
+                assertThat(tagOf(put(current, key, latest))).isEqualTo(written);
             }
+
+            assertThat(put(current, key, older).statusCode()).isEqualTo(400);
             assertThat(tagOf(put(current, key, latest))).isEqualTo(written);
             assertThat(tagOf(put(ofEarlier, key, latest))).isEqualTo(written);
         }

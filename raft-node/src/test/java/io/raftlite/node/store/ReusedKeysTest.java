@@ -41,7 +41,7 @@ class ReusedKeysTest {
     private static OneNode atThree;
     private static OneNode atFour;
 
-    private record Request(String method, String path, String body, String header) {
+    record Request(String method, String path, String body, String header) {
         Request(String method, String path, String body) {
             this(method, path, body, "");
         }
