@@ -121,11 +121,7 @@ class MixedStoreVersionTest {
         List<String> urls = NAMES.stream().map(this::url).toList();
         variables = Map.of("RAFT_TLS_CA", authority.toString(), "RAFT_ENDPOINTS", String.join(",", urls));
         probe = ClusterProbe.of(variables);
-        client = RaftClient.builder()
-                .endpoints(urls.stream().map(URI::create).toList())
-                .authorities(authority)
-                .timeout(RunningProcess.LIMIT)
-                .build();
+        client = connect();
         for (Path jar : List.of(earlier.clientJar(), Jars.clientJar())) {
             Path classes = directory.resolve("program-" + programs.size());
             JavaPrograms.compile(List.of(PROGRAM), jar.toString(), classes);
@@ -133,6 +129,14 @@ class MixedStoreVersionTest {
             program.addAll(urls);
             programs.add(RunningProcess.startWithInput(directory, program));
         }
+    }
+
+    private RaftClient connect() {
+        return RaftClient.builder()
+                .endpoints(NAMES.stream().map(this::url).map(URI::create).toList())
+                .authorities(directory.resolve("certs/ca.pem"))
+                .timeout(RunningProcess.LIMIT)
+                .build();
     }
 
     @AfterEach
@@ -163,8 +167,10 @@ class MixedStoreVersionTest {
 
         restart("A", Jars.nodeJar());
         compareUnder("A", "raised", 5);
-        assertThat(client.admin().createGroup("new", "store", NAMES, RunningProcess.LIMIT))
-                .isTrue();
+        try (RaftClient fresh = connect()) {
+            assertThat(fresh.admin().createGroup("new", "store", NAMES, RunningProcess.LIMIT))
+                    .isTrue();
+        }
         compareUnder("C", "new", 5);
 
         for (String name : NAMES) {
@@ -203,7 +209,11 @@ class MixedStoreVersionTest {
 
     /** Sends compare-and-sets over HTTP to each running node, and with the Java client of each release. */
     private void compareUnder(String leader, String group, int versionAfterwards) throws Exception {
-        group(group).admin().transfer(leader);
+        // A client does not repeat a transfer that it has sent on a connection from before a restart.
+        try (RaftClient fresh = connect();
+                RaftClient members = fresh.group(group)) {
+            members.admin().transfer(leader);
+        }
         List<Sender> senders = new ArrayList<>();
         nodes.keySet().forEach(name -> senders.add(overHttp(name)));
         programs.forEach(program -> senders.add(through(program)));
