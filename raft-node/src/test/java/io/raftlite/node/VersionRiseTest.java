@@ -211,7 +211,7 @@ class VersionRiseTest {
     void the_common_version_waits_for_no_member_once_the_latest_one_is_in_force() throws Exception {
         RaftNode leader = ready("A", SECOND);
         done(leader.raiseVersion(2));
-        try (ServerSocket hung = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket hung = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             done(leader.change(ConfigurationChange.of(
                     new ConfigurationChange.Add(NodeId.of("B"), "http://127.0.0.1:" + hung.getLocalPort(), false))));
             await().atMost(LIMIT).until(() -> leader.status().configuration().contains(NodeId.of("B")));
