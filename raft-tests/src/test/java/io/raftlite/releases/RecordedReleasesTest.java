@@ -29,10 +29,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The directories, backups and exports of every release must open with all their content. Each node was killed. */
+/**
+ * The directories, backups and exports of every release must open with all their content. Each node was killed.
+ *
+ * <p>All of them open in this JVM, side by side, because each mostly waits for its election and its disk.
+ */
+@Execution(ExecutionMode.CONCURRENT)
 class RecordedReleasesTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final List<String> GROUPS = List.of("orders", "users");
@@ -73,7 +80,8 @@ class RecordedReleasesTest {
     @Test
     void no_release_is_missing() throws IOException {
         assertThat(Recording.named("plain").map(Recording::release))
-                .containsExactly("1.0", "1.1", "1.10", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "2.0", "first");
+                .containsExactly(
+                        "1.0", "1.1", "1.10", "1.2", "1.3", "1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "2.0", "first");
     }
 
     @ParameterizedTest
@@ -194,7 +202,9 @@ class RecordedReleasesTest {
                     .forEach(other -> members.put(other, URI.create("http://localhost:" + (members.size() + 1))));
         }
         // The command line names a node without peers by its address.
-        String self = List.of("plain", "restored", "founded", "groups").contains(recording.name()) ? "http://localhost:1" : id;
+        String self = List.of("plain", "restored", "founded", "groups").contains(recording.name())
+                ? "http://localhost:1"
+                : id;
         members.put(self, address);
         return NodeConfig.builder(recording.name().equals("restored") ? "other" : "raft", self, members)
                 .heartbeat(Duration.ofMillis(20))

@@ -2,11 +2,13 @@ package io.raftlite.releases;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,6 +19,7 @@ import java.util.zip.ZipFile;
 record Recording(String release, String name) {
     private static final Path ARCHIVES = Path.of("src", "test", "resources", "releases");
     private static final String KEYS = "/api/v1/kv/";
+    private static final byte[] ZEROES = new byte[1 << 16];
 
     /** The keys that {@code record.sh} gives a TTL. */
     private static final List<String> WITH_TTL = List.of("leased", "changed");
@@ -55,11 +58,27 @@ record Recording(String release, String name) {
                 if (entry.isDirectory() && entry.getName().startsWith(name + "/")) {
                     Files.createDirectories(directory.resolve(entry.getName()));
                 } else if (entry.getName().equals(name) || entry.getName().startsWith(name + "/")) {
-                    Files.copy(archive.getInputStream(entry), directory.resolve(entry.getName()));
+                    copySparsely(archive, entry, directory.resolve(entry.getName()));
                 }
             }
         }
         return directory.resolve(name);
+    }
+
+    /** Leaves holes for zeroes: the segments of early releases have a gigabyte of them, which would all be written to the disk. */
+    private static void copySparsely(ZipFile archive, ZipEntry entry, Path copy) throws IOException {
+        try (InputStream in = archive.getInputStream(entry);
+                RandomAccessFile out = new RandomAccessFile(copy.toFile(), "rw")) {
+            out.setLength(entry.getSize());
+            byte[] block = new byte[ZEROES.length];
+            for (long position = 0; position < entry.getSize(); position += block.length) {
+                int length = in.readNBytes(block, 0, block.length);
+                if (!Arrays.equals(block, 0, length, ZEROES, 0, length)) {
+                    out.seek(position);
+                    out.write(block, 0, length);
+                }
+            }
+        }
     }
 
     List<Key> keys() throws IOException {
