@@ -1,7 +1,6 @@
 package io.raftlite.callbacks;
 
 import io.raftlite.Bootstrap;
-import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
@@ -29,7 +28,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.mockito.AdditionalAnswers;
-import org.mockito.MockMakers;
 import org.mockito.Mockito;
 
 /** Five drivers in simulated time. The faulty one, D, starts late, gets a snapshot, leads, sends a snapshot to E, and stops. */
@@ -117,7 +115,7 @@ final class DriverScenario implements Scheduler {
         return builder("D", fault.around(StateMachine.class, new Counter(fault)))
                 .config(config ->
                         fault.at("Builder.config", config).snapshotBytes(1).logCacheBytes(1))
-                .clock(fault.around(Clock.class, () -> nanos))
+                .clock(() -> fault.at("Clock.nanoTime", nanos))
                 .wallClock(() -> fault.at("Builder.wallClock", nanos / 1_000_000))
                 .storage((cluster, self, initial) -> fault.at("Builder.storage", storage(initial)))
                 .transport(member -> fault.at("Builder.transport", fault.around(MemberTransport.class, new Direct())))
@@ -126,11 +124,7 @@ final class DriverScenario implements Scheduler {
 
     private MemberStorage storage(Configuration initial) {
         MemberStorage real = MemberStorage.inMemory(7, initial, new MemoryStorage());
-        MemberStorage marked = Mockito.mock(
-                MemberStorage.class,
-                Mockito.withSettings()
-                        .mockMaker(MockMakers.SUBCLASS)
-                        .defaultAnswer(AdditionalAnswers.delegatesTo(real)));
+        MemberStorage marked = Mockito.mock(MemberStorage.class, AdditionalAnswers.delegatesTo(real));
         Mockito.doReturn(fault.around(Storage.class, real.log())).when(marked).log();
         Mockito.doReturn(fault.around(FileChecks.class, FileChecks.NONE))
                 .when(marked)

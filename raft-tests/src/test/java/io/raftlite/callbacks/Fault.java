@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
-import org.mockito.MockMakers;
 
 /** Makes one callback throw, as Kotlin can, and records how each step of a scenario ends. Thread-safe. */
 final class Fault {
@@ -61,17 +60,16 @@ final class Fault {
 
     /** Returns {@code real} with a mark in each method. A proxy of the JDK would wrap a checked exception. */
     <T> T around(Class<T> type, T real) {
-        return mock(
-                type, withSettings().mockMaker(MockMakers.SUBCLASS).stubOnly().defaultAnswer(call -> {
-                    String name = call.getMethod().getDeclaringClass().getSimpleName() + "."
-                            + call.getMethod().getName();
-                    at(name, call.getMethod().getExceptionTypes().length > 0);
-                    try {
-                        return call.getMethod().invoke(real, call.getRawArguments());
-                    } catch (InvocationTargetException failure) {
-                        throw failure.getCause();
-                    }
-                }));
+        return mock(type, withSettings().stubOnly().defaultAnswer(call -> {
+            String name = call.getMethod().getDeclaringClass().getSimpleName() + "."
+                    + call.getMethod().getName();
+            at(name, call.getMethod().getExceptionTypes().length > 0);
+            try {
+                return call.getMethod().invoke(real, call.getRawArguments());
+            } catch (InvocationTargetException failure) {
+                throw failure.getCause();
+            }
+        }));
     }
 
     /** Runs a step, and returns whether it has succeeded. */

@@ -30,7 +30,7 @@ public final class Jars {
     }
 
     /** Returns a command that starts a short program with little CPU time. Its collector is not the default one. */
-    static List<String> quickJava(String... arguments) {
+    public static List<String> quickJava(String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 java(),
                 C1_ONLY,

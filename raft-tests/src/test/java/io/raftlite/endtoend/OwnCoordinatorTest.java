@@ -68,9 +68,8 @@ class OwnCoordinatorTest {
     }
 
     private RunningProcess start(String argument) {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        List<String> command = List.of(java, Jars.C1_ONLY, "-cp", classPath, Program.class.getName(), argument);
+        List<String> command = Jars.quickJava("-cp", classPath, Program.class.getName(), argument);
         return RunningProcess.start(
                 directory, argument.isEmpty() ? command.subList(0, command.size() - 1) : command, variables);
     }

@@ -2,6 +2,7 @@ package io.raftlite.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.endtoend.Jars;
 import io.raftlite.sim.RandomRun;
 import io.raftlite.sim.Recording;
 import io.raftlite.sim.RunPlan;
@@ -164,9 +165,8 @@ class RandomFaultsTest {
     @Test
     @Tag("long")
     void another_jvm_gives_the_same_runs() throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process other = new ProcessBuilder(
-                        java, "-cp", System.getProperty("java.class.path"), TraceHashes.class.getName())
+                        Jars.quickJava("-cp", System.getProperty("java.class.path"), TraceHashes.class.getName()))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
 

@@ -13,20 +13,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleBiFunction;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A follower catches up over 1 Mbit/s, on the production engine and its links. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlowLinkTest {
+    /** The runs share it, so that the engine is loaded and compiled once. */
+    private final ClassLoader loader = new EngineClassLoader(Map.of());
+
     @ParameterizedTest
     @CsvSource({"1, 25", "20, 15", "1, 300", "20, 60"})
     @Tag("long")
     @SuppressWarnings("unchecked")
     void catching_up_costs_little_more_than_the_missing_bytes(int groups, int commands) throws Exception {
-        var run = (ToDoubleBiFunction<Integer, Integer>) new EngineClassLoader(Map.of())
-                .loadClass(Run.class.getName())
-                .getConstructor()
-                .newInstance();
+        var run = (ToDoubleBiFunction<Integer, Integer>)
+                loader.loadClass(Run.class.getName()).getConstructor().newInstance();
 
         double ratio = run.applyAsDouble(groups, commands);
 
