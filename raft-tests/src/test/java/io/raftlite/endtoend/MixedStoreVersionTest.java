@@ -76,11 +76,11 @@ class MixedStoreVersionTest {
 
             public class Comparer {
                 public static void main(String[] args) throws Exception {
-                    RaftClient nodes = RaftClient.builder().timeout(Duration.ofMinutes(1)).authorities(Path.of("certs/ca.pem"))
-                            .endpoints(Arrays.stream(args).map(URI::create).toList()).build();
+                    RaftClient.Builder settings = RaftClient.builder().timeout(Duration.ofMinutes(1)).authorities(Path.of("certs/ca.pem"))
+                            .endpoints(Arrays.stream(args).map(URI::create).toList());
                     for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
                         String[] words = input.nextLine().split(",");
-                        try (RaftClient group = nodes.group(words[1])) {
+                        try (RaftClient nodes = settings.build(); RaftClient group = nodes.group(words[1])) {
                             System.out.println(words[0] + "," + group.compareAndSet(words[2], words[3], words[4])
                                     .handle((isSet, failure) -> failure == null ? "" + isSet : "" + failure).join());
                         }
@@ -121,7 +121,6 @@ class MixedStoreVersionTest {
         List<String> urls = NAMES.stream().map(this::url).toList();
         variables = Map.of("RAFT_TLS_CA", authority.toString(), "RAFT_ENDPOINTS", String.join(",", urls));
         probe = ClusterProbe.of(variables);
-        client = connect();
         for (Path jar : List.of(earlier.clientJar(), Jars.clientJar())) {
             Path classes = directory.resolve("program-" + programs.size());
             JavaPrograms.compile(List.of(PROGRAM), jar.toString(), classes);
@@ -131,22 +130,29 @@ class MixedStoreVersionTest {
         }
     }
 
-    private RaftClient connect() {
-        return RaftClient.builder()
-                .endpoints(NAMES.stream().map(this::url).map(URI::create).toList())
-                .authorities(directory.resolve("certs/ca.pem"))
-                .timeout(RunningProcess.LIMIT)
-                .build();
-    }
-
     @AfterEach
     void endAll() {
         programs.forEach(RunningProcess::close);
         nodes.values().forEach(RunningProcess::close);
+        closeClients();
+    }
+
+    private void closeClients() {
         groups.values().forEach(RaftClient::close);
+        groups.clear();
         if (client != null) {
             client.close();
         }
+    }
+
+    /** On a connection from before a restart, a transfer, or a call that is then refused, ends with an unknown outcome. */
+    private void reconnect() {
+        closeClients();
+        client = RaftClient.builder()
+                .endpoints(NAMES.stream().map(this::url).map(URI::create).toList())
+                .authorities(directory.resolve("certs/ca.pem"))
+                .timeout(RunningProcess.LIMIT)
+                .build();
     }
 
     @Test
@@ -167,10 +173,8 @@ class MixedStoreVersionTest {
 
         restart("A", Jars.nodeJar());
         compareUnder("A", "raised", 5);
-        try (RaftClient fresh = connect()) {
-            assertThat(fresh.admin().createGroup("new", "store", NAMES, RunningProcess.LIMIT))
-                    .isTrue();
-        }
+        assertThat(client.admin().createGroup("new", "store", NAMES, RunningProcess.LIMIT))
+                .isTrue();
         compareUnder("C", "new", 5);
 
         for (String name : NAMES) {
@@ -209,11 +213,7 @@ class MixedStoreVersionTest {
 
     /** Sends compare-and-sets over HTTP to each running node, and with the Java client of each release. */
     private void compareUnder(String leader, String group, int versionAfterwards) throws Exception {
-        // A client does not repeat a transfer that it has sent on a connection from before a restart.
-        try (RaftClient fresh = connect();
-                RaftClient members = fresh.group(group)) {
-            members.admin().transfer(leader);
-        }
+        group(group).admin().transfer(leader);
         List<Sender> senders = new ArrayList<>();
         nodes.keySet().forEach(name -> senders.add(overHttp(name)));
         programs.forEach(program -> senders.add(through(program)));
@@ -366,6 +366,7 @@ class MixedStoreVersionTest {
     }
 
     private void awaitHealth() throws InterruptedException {
+        reconnect();
         ClientRun health = ClientRun.of(directory, List.of("health", "--wait", "2m", "--all"), variables);
         assertThat(health.exitCode())
                 .as(() -> health.text()
